@@ -2,7 +2,7 @@
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
   import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
-  import ChallengesCard from '../challenge/home-card.svelte';
+  import ChallengesTile from '../challenge/home-tile.svelte';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -15,7 +15,7 @@
 
   /**
    * The walkthroughs section of the home page: the next walkthrough, and a tile with the progress for each part of the
-   * course. A tile opens a dialog that lists its walkthroughs. The card of the challenges ends the row.
+   * course. A tile opens a dialog that lists its walkthroughs. The last tile is that of the challenges.
    */
   interface Props {
     cards: readonly WalkthroughCard[];
@@ -66,30 +66,28 @@
   {/snippet}
   <div class="learn">
     {#if nextWalkthrough !== undefined}<Cards cards={[nextWalkthrough]} variant="next" {runReportingErrors} />{/if}
-    {#if tiledParts.length > 0}
-      <ul class="parts" class:alone={nextWalkthrough === undefined}>
-        {#each tiledParts as { title, topic, goal, cards: partCards } (title)}
-          {@const progressText = text.finishedCount(partCards.filter(isWalkthroughFinished).length, partCards.length)}
-          <li>
-            <button
-              type="button"
-              aria-haspopup="dialog"
-              title="{title}. {progressText}"
-              onclick={() => (openedPart = title)}
-            >
-              <b class="cut">{topic}</b>
-              <span class="bars" aria-hidden="true">
-                {#each partCards.slice(0, maxBars) as card (card.name)}<i class:done={isWalkthroughFinished(card)}
-                  ></i>{/each}
-              </span>
-              <span class="goal dim t12 cut" title={goal || progressText}>{goal || progressText}</span>
-              {#if goal !== ''}<span class="unseen">{progressText}</span>{/if}
-            </button>
-          </li>
-        {/each}
-      </ul>
-    {/if}
-    <ChallengesCard />
+    <ul class="parts" class:alone={nextWalkthrough === undefined}>
+      {#each tiledParts as { title, topic, goal, cards: partCards } (title)}
+        {@const progressText = text.finishedCount(partCards.filter(isWalkthroughFinished).length, partCards.length)}
+        <li>
+          <button
+            type="button"
+            aria-haspopup="dialog"
+            title="{title}. {progressText}"
+            onclick={() => (openedPart = title)}
+          >
+            <b class="cut">{topic}</b>
+            <span class="bars" aria-hidden="true">
+              {#each partCards.slice(0, maxBars) as card (card.name)}<i class:done={isWalkthroughFinished(card)}
+                ></i>{/each}
+            </span>
+            <span class="goal dim t12 cut" title={goal || progressText}>{goal || progressText}</span>
+            {#if goal !== ''}<span class="unseen">{progressText}</span>{/if}
+          </button>
+        </li>
+      {/each}
+      <li><ChallengesTile /></li>
+    </ul>
   </div>
 </HomeSection>
 
@@ -112,7 +110,7 @@
 <style>
   .learn {
     display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 0.9fr) repeat(2, minmax(0, 1fr)) clamp(148px, 14%, 200px);
+    grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
     gap: var(--between);
   }
   .parts {

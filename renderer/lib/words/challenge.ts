@@ -46,7 +46,7 @@ export const challengeWords = {
     startNextQuestion: 'Start the next challenge?',
     startNextLead: (lab: string) => `It gets a new lab, and ${lab} stays until you destroy it.`,
     chooseAnother: 'Choose another…',
-    homeLead: 'Find and repair a hidden fault.',
+    homeLead: 'Find a hidden fault',
     solvedCount: (solvedCount: number, totalCount: number) => `${solvedCount} of ${totalCount} solved`,
     keepLab: 'Keep the lab',
     destroy: 'Destroy the lab…',

@@ -6,7 +6,7 @@
   import { words } from '../lib/words.ts';
   import Icon from '../parts/icon.svelte';
 
-  // The card on Home that shows how many challenges are solved, and opens the dialog that starts one.
+  // The tile on Home that shows how many challenges are solved, and opens the dialog that starts one.
   const shell = getShell();
   const text = words.challenge;
   // The dialog makes the same call, and shows its error.
@@ -17,53 +17,33 @@
   const solvedCount = $derived(sumOver(offers.value ?? [], 'solved'));
 </script>
 
-<button type="button" aria-haspopup="dialog" onclick={() => (shell.isChallengeDialogOpen = true)}>
-  <b><Icon icon={Puzzle} />{text.openDialog}</b>
-  <span class="sub t12">{text.homeLead}</span>
-  <span class="progress dim t12">
-    {#if totalCount > 0}
-      {text.solvedCount(solvedCount, totalCount)}
-      <i aria-hidden="true" style:--solved="{(100 * solvedCount) / totalCount}%"></i>
-    {/if}
-  </span>
+<button type="button" aria-haspopup="dialog" title={text.lead} onclick={() => (shell.isChallengeDialogOpen = true)}>
+  <b>{text.openDialog}<Icon icon={Puzzle} /></b>
+  <span class="sub t12 cut">{totalCount === 0 ? text.homeLead : text.solvedCount(solvedCount, totalCount)}</span>
 </button>
 
 <style>
   button {
     display: grid;
-    gap: 4px;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 2px;
     align-content: center;
+    width: 100%;
+    height: 100%;
     padding: 0 var(--inside);
-    border: 1px solid var(--line);
-    border-radius: var(--r-8);
-    background: var(--surface);
-    box-shadow: var(--e-1);
+    border: 0;
+    background: var(--accent-soft);
     text-align: left;
+    outline-offset: -3px;
     cursor: pointer;
   }
   button:hover {
     background: var(--sunken);
   }
-  b,
-  .progress {
-    display: flex;
-    gap: 8px;
-    align-items: center;
-  }
   b {
-    font-size: 15px;
-  }
-  b :global(svg) {
+    display: flex;
+    justify-content: space-between;
+    align-items: center;
     color: var(--accent);
-  }
-  .progress {
-    height: 16px;
-    white-space: nowrap;
-  }
-  i {
-    flex: 1;
-    height: 4px;
-    border-radius: 2px;
-    background: linear-gradient(to right, var(--accent) var(--solved), var(--line-2) 0);
   }
 </style>
