@@ -18,8 +18,12 @@ it.each(singles)('%s has some, and the canvas shows none of them', (_, troubles)
   expect(troubles.filter(({ stage }) => stage.some((move) => 'act' in move || 'linkTo' in move))).toEqual([]);
 });
 
+/** These show Quorate's own repair, because no repair with the product's commands has been confirmed in a lab. */
+const withoutModelRepair = new Set(['log-damaged']);
+
 it.each(singles)('%s has a model repair for each, which says why and does not need Quorate', (_, troubles) => {
   const hasModelRepair = ({ challenge }: (typeof troubles)[number]) =>
     challenge?.solution?.every(({ why, run }) => why.endsWith('.') && !/\bquorate /.test(run)) === true;
-  expect(troubles.filter((trouble) => !hasModelRepair(trouble)).map(({ name }) => name)).toEqual([]);
+  const lacking = troubles.filter((trouble) => !hasModelRepair(trouble)).map(({ name }) => name);
+  expect(lacking.filter((name) => !withoutModelRepair.has(name))).toEqual([]);
 });

@@ -2,8 +2,7 @@ import { buildStartSolution, type Solutions } from '../../../core/recipes/troubl
 import type { LxdDialect } from '../dialect.ts';
 
 /** Builds the model repairs of the challenges of LXD or Incus. */
-export function buildLxdSolutions({ service, adminArgv, dataFolder, localDatabase }: LxdDialect): Solutions {
-  const stop = `systemctl stop ${service}.service ${service}.socket`;
+export function buildLxdSolutions({ service, adminArgv, localDatabase }: LxdDialect): Solutions {
   const start = `systemctl start ${service} && ${adminArgv.join(' ')} waitready --timeout=90`;
   return {
     'daemon-stopped': buildStartSolution('The daemon', start),
@@ -13,15 +12,6 @@ export function buildLxdSolutions({ service, adminArgv, dataFolder, localDatabas
         why: 'Heartbeats, Raft and forwarded requests all use port 8443, and a firewall rule drops what arrives there. Delete only that rule, since flushing the chain would remove the others too.',
         run: 'iptables -D INPUT -i eth0 -p tcp --dport 8443 -j DROP',
       },
-    ],
-    'log-damaged': [
-      { on: 'follower', why: 'Stop the daemon, which otherwise keeps trying to load the damaged log.', run: stop },
-      {
-        on: 'follower',
-        why: 'The folder global is only the replica of this member, and the two others have every committed write. Its identity is in local.db, which stays. Do this on one member at a time, and only while the others have a leader.',
-        run: `mv ${dataFolder}/database/global ${dataFolder}/database/global.damaged`,
-      },
-      { on: 'follower', why: 'The member starts with an empty log, and the leader sends it the database.', run: start },
     ],
     'address-setting': [
       {
