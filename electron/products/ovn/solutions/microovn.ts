@@ -23,13 +23,8 @@ export const microovnSolutions: Solutions = {
   'southbound-read-only': [
     {
       on: 'leader',
-      why: 'The row in the table Connection makes every client of port 6642 read-only, including ovn-northd, so change it through the local socket.',
-      run: `ovn-sbctl --db=unix:${runDir}/ovnsb_db.sock --no-leader-only set Connection . read_only=false`,
-    },
-    {
-      on: 'all',
-      why: 'A session keeps the mode with which it began, so let the clients of each server connect again.',
-      run: `ovs-appctl -t ${runDir}/ovnsb_db.ctl ovsdb-server/reconnect`,
+      why: 'The row in the table Connection makes every client of port 6642 read-only, including ovn-northd, so change it through the local socket. A server only applies the change together with a new target, so write the same target in another form.',
+      run: `ovn-sbctl --db=unix:${runDir}/ovnsb_db.sock --no-leader-only set Connection . read_only=false 'target="pssl:6642:0.0.0.0"'`,
     },
   ],
   kicked: [

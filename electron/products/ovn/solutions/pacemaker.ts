@@ -28,7 +28,7 @@ export const pacemakerSolutions: Solutions = {
     {
       on: 'leader',
       why: 'Pacemaker only uses a device for the nodes in its pcmk_host_list. It could not fence $leader, and so would never promote a backup in its place.',
-      run: `pcs stonith update power-switch pcmk_host_list='$leader $follower $other'`,
+      run: 'pcs stonith update power-switch pcmk_host_list=$leader,$follower,$other',
     },
   ],
 };
