@@ -52,11 +52,12 @@ it.for(['kill', 'pause', 'cut'])('an old active server takes no write while it r
   await whileHalted(() => lab.on('node-3', 'touch /tmp/promoted'));
   await compared;
   const shown = await whileHalted(() => inspectWithCli(lab.name));
-  const { exitCode } = await ended;
+  const { exitCode, stderr } = await ended;
   await lab.healthy();
   await lab.on('node-3', 'touch /tmp/stop');
+  expect(exitCode, stderr).toBe(0);
   for (const results of await Promise.all(clients))
     expect(results.split('\n')).toEqual(['refused', 'unreachable', 'written']);
-  expect([exitCode, computeVerdict(shown, shown.at).text]).toEqual([0, `${old} is rejoining`]);
+  expect(computeVerdict(shown, shown.at).text).toBe(`${old} is rejoining`);
   expect(shown.warnings.map(({ code }) => code)).toEqual(['change/running', 'work/rejoin']);
 });
