@@ -210,6 +210,7 @@ describe('a healthy lab', () => {
     ['many errors at once', 'ERROR: syntax error', [2, 1.7, 1.4, 1.1, 0.8, 0.5]],
     ['an error that has missed its turn', 'ERROR: no such table', steadily.map((seconds) => seconds + 10)],
     ['a burst that the probes contradict', 'ERROR: connection refused', [26, 25, 24, 23, 22, 21]],
+    ['health checks that hang up', 'WARN: receive error: Connection reset by peer', steadily],
     ['a line that is no failure', 'sync done, 0 failed, error=<nil>', steadily],
   ])('gets none about %s', async (_what, text, secondsAgo) => {
     write('node-1', text, ...secondsAgo);

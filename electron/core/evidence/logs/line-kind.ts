@@ -32,6 +32,7 @@ const reasonPattern =
   /permi(?:ssion|tted)|denied|no such|no space|read-only|not found|not exist|invalid|corrupt|mismatch|does not match|differ|expired|syntax|unrecogni[sz]ed|unknown|exceed|too many|in use|checksum|removed|missing|authentication|certificate/i;
 const networkPattern =
   /connect|\bdial|\bpeer|reach|heartbeat|time(?:d )?out|deadline|broken pipe|\broute|\bleader|quorum|\belection|\bEOF\b/i;
+const hangUpPattern = /reset by peer|broken pipe|\bEOF\b|end of file|connection (?:was )?(?:closed|dropped)/i;
 const accessPattern = /authenticat|password|certificate|replica|no space|read-only|input\/output|i\/o error/i;
 const recoveryPattern =
   /(?<!not |n't |be )\b(?:(?:re)?connected|established|(?:re)?started|ready|elected|became|joined|resumed|recovered|restored|solved|reload(?:ed|ing)|listening|succe(?:ss|ssful|ssfully|eded)|online|is up)\b/i;
@@ -44,6 +45,8 @@ export interface LineTraits {
   readonly isRecovery: boolean;
   /** It is about something that Quorate's probes test too: the network, a login, replication or the disk. */
   readonly isProbed: boolean;
+  /** It is about a connection that the other side has dropped, as health checks and probes do all the time. */
+  readonly isHangUp: boolean;
   /** How likely it is to name the cause of a fault, from 0 for routine to about 6. */
   readonly weight: number;
 }
@@ -69,6 +72,7 @@ export function getLineTraits({ text, level, untimed }: LogLine): LineTraits {
     isFailure,
     isRecovery: !isFailure && recoveryPattern.test(words),
     isProbed: isAboutNetwork || accessPattern.test(words),
+    isHangUp: hangUpPattern.test(words),
     weight: weights.reduce((sum, weight) => sum + weight),
   };
 }

@@ -30,7 +30,8 @@ export function listRepeatedErrors(
 ): readonly KindTally[] {
   return own.kinds
     .filter((kind) => {
-      const series = kind.isFailure ? getLastSeries(kind.times.filter((at) => at > since + aftermathMs)) : [];
+      const series =
+        kind.isFailure && !kind.isHangUp ? getLastSeries(kind.times.filter((at) => at > since + aftermathMs)) : [];
       if (!isLongEnough(series) || hasMissedTurn(kind, series, now)) return false;
       const recoveredAt = Math.max(...lab.map((other) => findRecoveryTime(kind, series, other, other === own)));
       return isLongEnough(series.filter((at) => at > recoveredAt));
