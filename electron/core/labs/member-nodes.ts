@@ -26,7 +26,7 @@ export function findMemberNodes(observations: Observations): ReadonlySet<string>
   if (isMemberListCurrent) {
     // An entry that the product has not given a role yet is not a member.
     const membersWithRole = members.filter(({ role }) => role !== pendingMemberRole);
-    return new Set([...membersWithRole.map(({ name }) => name), ...possibleMembers]);
+    return new Set([...membersWithRole.map(({ node, name }) => node ?? name), ...possibleMembers]);
   }
   const allReplicas = databases.flatMap(({ replicas }) => replicas);
   const isUnformed = allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none');
