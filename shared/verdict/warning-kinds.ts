@@ -39,7 +39,7 @@ export const isWorkInProgress = hasCode('replica/restoring');
 export const isDiskWarning = hasCode('disk/fault', 'replica/cannot-write', 'replica/low-on-disk');
 
 /** Whether a warning only says that a server does not run or respond. */
-export const isServerDownWarning = hasCode('replica/crashing', 'replica/stopped', 'status/failed');
+export const isServerDownWarning = hasCode('replica/crashing', 'replica/stopped', 'status/failed', 'status/stopped');
 
 /**
  * Whether a warning is about the database servers of its node, or about what they run on. The other programs of a
