@@ -23,7 +23,7 @@ export interface OvsdbListeners {
   }[];
 }
 
-const requestTimeoutMs = 1000;
+const requestTimeoutMs = 2000;
 
 /**
  * Queries a server's listener settings through the Unix sockets on its own node.

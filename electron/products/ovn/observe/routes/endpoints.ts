@@ -85,10 +85,14 @@ export function chooseServerEndpoint(
   if (agreed !== undefined) return agreed;
   const inUseElsewhere = allServers.flatMap(listEndpointsInUse);
   const servedAnywhere = allServers.flatMap(({ served }) => served);
+  const configuredAnywhere = allServers.flatMap(({ configured }) => configured);
   const areClientsRight = inUseElsewhere.length > 0 || servedAnywhere.length === 0;
   return (
     server.served.find((endpoint) => inUseElsewhere.some((other) => hasSamePortAndProtocol(endpoint, other))) ??
     (areClientsRight ? findMostCommonEndpoint(server.configured) : undefined) ??
-    server.served[0] ?? { ...(inUseElsewhere[0] ?? servedAnywhere[0] ?? deployed), host: server.host }
+    server.served[0] ?? {
+      ...(inUseElsewhere[0] ?? servedAnywhere[0] ?? configuredAnywhere[0] ?? deployed),
+      host: server.host,
+    }
   );
 }

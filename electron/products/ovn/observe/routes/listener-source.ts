@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { RunningProgramsSource } from '../../../../core/observers/running-programs-watch.ts';
 import {
@@ -44,9 +45,19 @@ export class ListenerSource extends RunningProgramsSource {
     return clients.flatMap(({ argv }) => parseTlsFiles(argv) ?? [])[0] ?? null;
   }
 
-  /** Returns the remotes of a database's server, or null if it has not reported them since its last change. */
+  /**
+   * Returns the remotes of a database's server. Until it has reported them, those in its arguments apply. Null if they
+   * are unknown.
+   */
   getListeners(id: string): OvsdbListeners | null {
-    return this.#listenersById.get(id) ?? null;
+    const { running } = this;
+    const reported = this.#listenersById.get(id) ?? null;
+    const socket = this.databases.find((database) => database.id === id)?.socket;
+    if (reported !== null || running === null || socket === undefined) return reported;
+    const remotes = findPrograms(running, 'ovsdb-server')
+      .map(({ argv }) => listOptionValues(argv, '--remote'))
+      .find((list) => list.some((remote) => remote.endsWith(`/${posix.basename(socket)}`)));
+    return remotes?.some((remote) => /^p(?:tcp|ssl):/.test(remote)) === true ? { remotes, connections: [] } : null;
   }
 
   /** Also reads the remotes again, because a server can change its protocol and keep its port. */
