@@ -710,3 +710,20 @@ troubles:
       - { on: follower, run: 'for i in 2 3; do valkey-cli -p "2638$i" SHUTDOWN; done' }
     says: [127.0.0.2, reset-sentinels]
     expect: followers
+
+variants:
+  acl-users:
+    title: Replicas and Sentinels log in as users of their own
+    stage:
+      - on: all
+        run: |
+          valkey-cli -e ACL SETUSER replica on '>example' +psync +replconf +ping
+          valkey-cli -e ACL SETUSER sentinel on '>example' allchannels +multi +slaveof +replicaof +ping +exec +subscribe \
+            '+config|rewrite' +role +publish +info '+client|setname' '+client|kill' '+script|kill'
+      - on: all
+        run: |
+          valkey-cli -e CONFIG SET primaryuser replica primaryauth example
+          valkey-cli -e CONFIG REWRITE
+          valkey-cli -e -p 26379 SENTINEL SET lab auth-user sentinel auth-pass example
+          valkey-cli -e CLIENT KILL TYPE primary
+          until valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
