@@ -51,8 +51,24 @@ sub retry_as {
   my ($uid, $function) = @_;
   my $result = $function->();
   return $result if defined $result || !$!{EACCES} || $> != 0;
-  local $> = $uid;
-  return $function->();
+  my $error;
+  {
+    local $> = $uid;
+    $result = $function->();
+    $error  = $! + 0;
+  }
+  # Changing the user back overwrites the reason for a failure.
+  $! = $error;
+  return $result;
+}
+
+sub get_parent { return $_[0] =~ s{/[^/]*$}{}r }
+
+# Returns the owner of a path, or of the nearest folder above it that root can see.
+sub find_owner {
+  my ($path) = @_;
+  $path = get_parent($path) until $path eq '' || -e $path;
+  return (stat($path || '/'))[4];
 }
 
 sub read_file {
@@ -97,7 +113,7 @@ sub walk {
   my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @_;
   for (@_) {
     my ($zone, $root) = split /:/, $_, 2;
-    my @status = stat $root;
+    my @status = @{ retry_as(find_owner($root), sub { my @found = stat $root; @found ? \@found : undef }) // [] };
     if (!@status) {
       $entries{$root} = { path => $root, zone => $zone, state => 'unreadable', type => '' } if $!{EACCES};
       next;
@@ -186,8 +202,6 @@ sub diff_texts {
   die "diff has failed.\n" if $? != 0 && $? != 1 << 8;
   return $lines // '';
 }
-
-sub get_parent { return $_[0] =~ s{/[^/]*$}{}r }
 
 # Whether a file is missing or has lines to show. Text may have a few bytes that are not UTF-8, unlike a random key.
 sub is_text {
