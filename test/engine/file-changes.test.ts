@@ -39,12 +39,11 @@ it('shows just what was changed in a node that has joined, also after the restor
   await on(
     'node-2',
     `psql -c "ALTER SYSTEM SET work_mem = '7MB'"
-    echo '*:*:*:other:hunter2' >>/root/.pgpass
-    chmod 0770 ${dataFolder}`,
+    echo '*:*:*:other:hunter2' >>/root/.pgpass`,
   );
   await expectQuorateSucceeds('snapshot', 'take', lab, 'changed');
-  // The standby cannot start with this mode.
-  await quorate('snapshot', 'restore', lab, 'changed', '--yes');
+  await expectQuorateSucceeds('snapshot', 'restore', lab, 'changed', '--yes');
+  await on('node-2', `systemctl stop postgresql; chmod 0770 ${dataFolder}`);
   const evidence = await waitForChanges('node-2');
   const changes = evidence.flatMap((one) => one.changes.map((change) => ({ node: one.node, ...change })));
   expect(changes.toSorted((a, b) => a.path.localeCompare(b.path))).toMatchObject([
