@@ -727,3 +727,20 @@ variants:
           valkey-cli -e -p 26379 SENTINEL SET lab auth-user sentinel auth-pass example
           valkey-cli -e CLIENT KILL TYPE primary
           until valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
+  host-names:
+    title: Servers and Sentinels announce their names
+    stage:
+      - on: all
+        run: |
+          systemctl stop sentinel
+          for member in $members; do
+            echo "${member#*=} ${member%=*}" >>/etc/hosts
+            sed -i "s/\b${member#*=}\b/${member%=*}/" /etc/valkey/*.conf
+          done
+          sed -i -e '1i sentinel resolve-hostnames yes' -e '1i sentinel announce-hostnames yes' -e '/-hostnames no/d' /etc/valkey/sentinel.conf
+      - { on: all, run: systemctl restart valkey }
+      - on: all
+        run: |
+          until valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
+          systemctl start sentinel
+          until valkey-cli -e -p 26379 SENTINEL CKQUORUM lab | grep 'OK 3'; do sleep 1; done
