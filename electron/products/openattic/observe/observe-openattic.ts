@@ -27,6 +27,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatab
       // It only connects from hosts that are set up. On the database's own node, it connects to `localhost`.
       canRunOn: (node) => getAgents().some(({ name, report }) => name === node && report?.isSetUp === true),
       usesLoopback: true,
+      lacksTls: true,
       findConfiguredPort: (node) => findFailedPort(getAgents().find(({ name }) => name === node)?.report?.error),
     }),
   );

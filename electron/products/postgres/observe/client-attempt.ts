@@ -78,6 +78,7 @@ export function createClientAttempt(clientProfile: PostgresClientProfile): (atte
       await runSession(clientProfile, attempt, usesTls);
     } catch (firstError) {
       if (!(firstError instanceof LabError) || !mayBeTlsMismatch(firstError.message)) throw firstError;
+      if (clientProfile.lacksTls === true) throw firstError;
       try {
         await runSession(clientProfile, attempt, !usesTls);
       } catch (secondError) {

@@ -23,6 +23,8 @@ export interface PostgresClientProfile {
    * server's. If this is missing, clients use the port of the lab's servers.
    */
   findConfiguredPort?(node: string): number | null;
+  /** Set if clients cannot use TLS, so that a server which requires it refuses them. */
+  readonly lacksTls?: true;
   /** Set if clients connect to `localhost` on the server's own node. */
   readonly usesLoopback?: true;
   /** The advice for recreating the clients' role or database. */
