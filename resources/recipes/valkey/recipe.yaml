@@ -712,6 +712,21 @@ troubles:
     expect: followers
 
 variants:
+  other-ports:
+    title: The servers use port 6380, and the Sentinels port 26380
+    stage:
+      - { on: all, run: systemctl stop sentinel }
+      - on: all
+        run: |
+          sed -i -E '/^(sentinel (monitor|known-replica)|replicaof) /s/ 6379\b/ 6380/; /^sentinel known-sentinel/s/ 26379 / 26380 /; /^port /d' /etc/valkey/*.conf
+          echo 'port 6380' >>/etc/valkey/valkey.conf
+          echo 'port 26380' >>/etc/valkey/sentinel.conf
+          systemctl restart valkey
+      - on: all
+        run: |
+          until valkey-cli -p 6380 INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
+          systemctl start sentinel
+          until valkey-cli -e -p 26380 SENTINEL CKQUORUM lab | grep 'OK 3'; do sleep 1; done
   acl-users:
     title: Replicas and Sentinels log in as users of their own
     stage:
