@@ -42,6 +42,7 @@ interface Situation {
   readonly warnings?: readonly Warning[];
   readonly stoppedNode?: string;
   readonly state?: LabView['state'];
+  readonly isSettled?: boolean;
   readonly hasBaseline?: boolean;
   readonly changedSecondsAgo?: number;
 }
@@ -92,7 +93,7 @@ async function inspect(situation: Situation = {}): Promise<LabView> {
   } as unknown as LabView;
   return vi.waitFor(
     () => {
-      const annotated = evidence.annotateView(view, nodes as unknown as FoundNode[], true);
+      const annotated = evidence.annotateView(view, nodes as unknown as FoundNode[], situation.isSettled ?? true);
       expect(evidence.isPending).toBe(false);
       return annotated;
     },
@@ -150,6 +151,13 @@ describe('a node in trouble', () => {
     const { evidence } = await inspect({ warnings: [unexplained], hasBaseline: false });
     expect(evidence?.[0]?.newLogLines).toEqual([]);
     expect(evidence?.[0]?.gaps?.[0]).toContain('What is new in the logs of node-2 is not known');
+  });
+
+  it('has evidence although some observer has not responded yet', async () => {
+    write('node-2', 'ERROR: permission denied', 2);
+    expect(listTexts(await inspect({ warnings: [unexplained], isSettled: false }))).toEqual([
+      'ERROR: permission denied',
+    ]);
   });
 
   it('has no evidence while Quorate changes the lab', async () => {

@@ -1,5 +1,6 @@
 import type { NodeEvidence } from '../../../shared/model/evidence.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { readFileChanges } from './changes/read-file-changes.ts';
 import { EvidencePoll, type EvidenceSource } from './evidence-poll.ts';
@@ -41,7 +42,9 @@ export class LabEvidence {
     const logWarnings = this.#logs.follow(plainView, nodes, this.#hasSettled);
     const view =
       logWarnings.length === 0 ? plainView : { ...plainView, warnings: [...plainView.warnings, ...logWarnings] };
-    const troubledNames = this.#hasSettled ? listTroubledNodes(view) : [];
+    // An observer that hangs must not hold back the evidence of a fault that another one has reported.
+    const isFaultCertain = this.#hasSettled || view.warnings.some((warning) => !isInformationalWarning(warning));
+    const troubledNames = isFaultCertain ? listTroubledNodes(view) : [];
     const troubledNodes = troubledNames.flatMap((name) => nodes.find(({ node }) => node === name) ?? []);
     this.#logs.setTroubledNodes(troubledNames);
     for (const poll of this.#polls) poll.setNodes(troubledNodes);
