@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, type Locator, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { PostgresServerFacts } from '../../electron/products/postgres/observe/database-view.ts';
+import type { PostgresServerFacts } from '../../electron/products/postgres/observe/server-facts.ts';
 import { postgresPrimaryFacts, postgresStandbyFacts } from '../fakes/products/postgres-servers.ts';
 import { evaluateAfterDebounce } from '../fakes/products/after-lasting.ts';
 import { buildPostgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';

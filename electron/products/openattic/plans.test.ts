@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { buildPostgresReplicas, type PostgresServerFacts } from '../postgres/observe/database-view.ts';
+import { buildPostgresReplicas } from '../postgres/observe/database-view.ts';
+import type { PostgresServerFacts } from '../postgres/observe/server-facts.ts';
 import {
   postgresAddressBook,
   postgresPrimaryFacts,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assessCommits } from './observe/commits.ts';
-import { buildPostgresReplicas, type PostgresServerFacts } from './observe/database-view.ts';
+import { buildPostgresReplicas } from './observe/database-view.ts';
+import type { PostgresServerFacts } from './observe/server-facts.ts';
 import {
   postgresAddressBook,
   postgresPrimaryFacts,

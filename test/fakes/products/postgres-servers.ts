@@ -1,5 +1,6 @@
 import type { WatchedNode } from '../../../electron/core/observers/node-sources.ts';
-import type { AddressBook, PostgresServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
+import type { AddressBook } from '../../../electron/products/postgres/observe/database-view.ts';
+import type { PostgresServerFacts } from '../../../electron/products/postgres/observe/server-facts.ts';
 import type { ServerReport } from '../../../electron/products/postgres/observe/report.ts';
 
 /** Maps between the nodes of the sample PostgreSQL lab and their addresses: `node-N` is 172.28.0.1N. */

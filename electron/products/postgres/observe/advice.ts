@@ -2,7 +2,7 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Replica } from '../../../../shared/model/replica.ts';
 import { advise, actionRemedy, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import type { PostgresServerFacts } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { canServerStart } from './stop-causes.ts';
 import { parseWalPosition } from './wal-position.ts';
 

@@ -7,7 +7,7 @@ import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { createClientAttempt } from './client-attempt.ts';
 import { adviseOnClientError } from './client-causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
-import type { PostgresServerFacts } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { getServerPort } from '../server-location.ts';
 import type { ServerReport } from './report.ts';
 

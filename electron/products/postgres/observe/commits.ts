@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { type AddressBook, type PostgresServerFacts, isPrimaryServer } from './database-view.ts';
+import { type AddressBook, isPrimaryServer } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { describeLowDisk } from './low-disk.ts';
 import { getCommitMode, countRequiredStandbys, waitsForStandbys, type ServerReport } from './report.ts';
 

@@ -4,7 +4,8 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
 import { adviseOnPostgresFailover } from './advice.ts';
 import { assessCommits } from './commits.ts';
-import { buildPostgresReplicas, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresReplicas } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { countRequiredStandbys } from './report.ts';
 import {
   postgresAddressBook,

@@ -5,51 +5,15 @@ import {
   type ReplicaKind,
   type ReplicaSync,
 } from '../../../../shared/model/replica.ts';
-import type { Millis } from '../../../../shared/model/observed.ts';
-import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { adviseFreeingSpace, describeLowDisk } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
-import { type LowDisk, type StartMode } from './server-files.ts';
-import type { ServerAbsence } from './server-source.ts';
-import type { ServerStop } from './stop-reason.ts';
+import type { LowDisk } from './server-files.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { readStreamStatus } from './stream.ts';
 import { formatSetAndRestart, adviseShellCommand } from './shell-advice.ts';
 import { defaultPostgresPort, postgresDataFolder } from '../commands.ts';
-import { describeServerWork, findServerWork, isMakingStandby, type DataTool } from './server-work.ts';
-
-/** Everything that is known about the PostgreSQL server of one node. */
-export interface PostgresServerFacts {
-  readonly node: WatchedNode;
-  /** Whether the server responds. */
-  readonly answers: boolean;
-  /** Whether its initial poll is still pending. */
-  readonly asking: boolean;
-  /** Why it does not respond. */
-  readonly absenceReason: ServerAbsence;
-  /** How the server would start, according to its files. Only read while it does not respond. */
-  readonly startMode?: StartMode | null;
-  /** The port on which it listens, or would listen. */
-  readonly port?: number;
-  readonly dataFolder?: string;
-  /** The program that works on the data while no server runs. */
-  readonly tool?: DataTool | null;
-  /** Whether the server accepts no sessions until it has replayed its WAL. */
-  readonly isStarting?: boolean;
-  /** Whether the server refuses the observer's login. It may still serve clients. */
-  readonly isLockedOut?: boolean;
-  /** The error with which a running server refuses sessions. */
-  readonly sessionRefusal: string | null;
-  readonly report: ServerReport | null;
-  readonly lastAnswerAt: Millis | null;
-  /** Why the server is stopped. */
-  readonly stopReason?: ServerStop | null;
-  /** Whether the node has no data, although a server has run on it. */
-  readonly hasLostData?: boolean;
-  readonly lowDisk?: LowDisk | null;
-  /** Whether the server is stalled: a primary that has stopped responding, or a standby that confirms no new writes. */
-  readonly isStalled?: boolean;
-}
+import { describeServerWork, findServerWork, isMakingStandby } from './server-work.ts';
 
 /**
  * Whether a server is a primary, or null if that is not known. The files of a server that is down are more recent than

@@ -1,5 +1,5 @@
 import type { EntitiesView, EntityView } from '../../../../shared/model/entity.ts';
-import type { PostgresServerFacts } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 
 /**
  * Builds the views of PostgreSQL's databases and login roles (the entities), as the primary lists them. In a split

@@ -1,7 +1,7 @@
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { advise, quoteRemedy, type AdviceWithRemedy, type Remedy } from '../../../../shared/verdict/remedy.ts';
-import type { PostgresServerFacts } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 
 /**
  * Lists the responding servers whose data is no copy of the lab's database, e.g. after `initdb`. The lab's database is

@@ -3,7 +3,7 @@ import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
 import { tryRead } from '../../../core/recipes/losses.ts';
 import { defaultPostgresPort, postgresConfigFolder, postgresDataFolder } from '../commands.ts';
 import { findConfiguredValue, getConfiguredDataFolder, mainConfigFile } from '../server-location.ts';
-import { findDataTool, type DataTool } from './server-work.ts';
+import { findDataTool, type DataTool } from './data-tool.ts';
 import { findRunningServer, readServerFile, type RunningServer } from './server-files.ts';
 
 const readTimeoutMs = 3000;

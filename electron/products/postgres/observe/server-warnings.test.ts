@@ -6,7 +6,8 @@ import {
   postgresStandbyFacts,
 } from '../../../../test/fakes/products/postgres-servers.ts';
 import { streamingReplication } from '../traits.ts';
-import { buildPostgresReplicas, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresReplicas } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { buildPostgresWarnings } from './warnings.ts';
 
 function fixes(...servers: readonly PostgresServerFacts[]) {

@@ -1,4 +1,3 @@
-import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -6,7 +5,7 @@ import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts'
 import { explainError } from '../../../core/recipes/causes.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { anyStandby, clientPasswordFile } from '../commands.ts';
-import type { PostgresServerFacts } from './database-view.ts';
+import type { PostgresServerFacts, PostgresWarningFacts } from './server-facts.ts';
 import { noSpaceError, adviseFreeingSpace, adviseOnNoSpaceError, describeLowDisk } from './low-disk.ts';
 import { countRequiredStandbys, waitsForStandbys } from './report.ts';
 import { canServerStart, adviseOnStoppedServer, hasDamagedData } from './stop-causes.ts';
@@ -21,13 +20,6 @@ import { warnOfServerWork } from './work-warnings.ts';
  * standby each take a moment.
  */
 const debounceMs = { stopped: 1000, refusal: 8000, confirmation: 1500 };
-
-export interface PostgresWarningFacts {
-  /** The name of the lab, for the commands in the advice. */
-  readonly lab: string;
-  readonly database: DatabaseView;
-  readonly servers: readonly PostgresServerFacts[];
-}
 
 /**
  * Returns the warnings about individual PostgreSQL servers: being restored, stopped, without data or with foreign

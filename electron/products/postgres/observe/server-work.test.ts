@@ -11,9 +11,10 @@ import { formatRemedyCommand } from '../../../../shared/verdict/remedy.ts';
 import { postgresActions } from '../actions/index.ts';
 import { streamingReplication } from '../traits.ts';
 import { findAbandonedPort } from './client-watch.ts';
-import { buildPostgresReplicas, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresReplicas } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { findPostmaster } from './server-locator.ts';
-import { findDataTool } from './server-work.ts';
+import { findDataTool } from './data-tool.ts';
 import { buildPostgresWarnings } from './warnings.ts';
 
 function diagnose(...servers: readonly PostgresServerFacts[]) {

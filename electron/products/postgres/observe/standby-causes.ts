@@ -4,7 +4,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { explainError, adviseUnknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
 import { adviseOnListenAddress } from './client-causes.ts';
-import type { PostgresServerFacts } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
 import { formatAllowRole, formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';

@@ -5,7 +5,8 @@ import {
   postgresServerFacts,
   postgresStandbyFacts,
 } from '../../../../test/fakes/products/postgres-servers.ts';
-import { buildPostgresReplicas, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresReplicas } from './database-view.ts';
+import type { PostgresServerFacts } from './server-facts.ts';
 
 const syncs = (...all: readonly PostgresServerFacts[]) =>
   buildPostgresReplicas(all, postgresAddressBook).map(({ sync }) => sync);

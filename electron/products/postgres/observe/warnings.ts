@@ -11,7 +11,8 @@ import { listImpairmentWarnings } from '../../../core/observers/quorum-warnings.
 import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { adviseOnPostgresFailover } from './advice.ts';
-import { buildServerWarnings, type PostgresWarningFacts } from './server-warnings.ts';
+import type { PostgresWarningFacts } from './server-facts.ts';
+import { buildServerWarnings } from './server-warnings.ts';
 import { adviseOnStandby } from './standby-causes.ts';
 import { formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
 import { listForeignServers } from './foreign-data.ts';

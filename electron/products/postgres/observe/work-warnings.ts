@@ -2,8 +2,7 @@ import type { Warning } from '../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
-import type { PostgresServerFacts } from './database-view.ts';
-import type { PostgresWarningFacts } from './server-warnings.ts';
+import type { PostgresServerFacts, PostgresWarningFacts } from './server-facts.ts';
 import { describeServerWork, findServerWork, isMakingStandby, type ServerWork } from './server-work.ts';
 import { adviseShellCommand, formatPsqlCommand } from './shell-advice.ts';
 
