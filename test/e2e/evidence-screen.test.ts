@@ -51,3 +51,14 @@ test("a node's panel shows only its own evidence, and what could not be compared
   await expect(side.getByRole('region', { name: 'Changed since the deploy' }).getByRole('listitem')).toHaveCount(2);
   await expect(side.getByRole('region', { name: 'Not compared' })).toContainText('cannot be read');
 });
+
+test('a healthy lab shows an informational warning in a folded card', async ({ page }) => {
+  const quote = { node: 'node-1', text: 'archive command failed' };
+  const message = 'node-1 keeps logging an error.';
+  const warning = { code: 'log/repeated-error', node: 'node-1', message, quote, informational: true } as const;
+  await openView(page, { ...labView(healthy), warnings: [warning] });
+  const { incident } = new LabPage(page);
+  await expect(incident).toHaveText('node-1 keeps logging an error');
+  await incident.getByRole('button', { name: 'Show the incident' }).click();
+  await expect(incident.getByRole('blockquote')).toHaveText(quote.text);
+});

@@ -138,6 +138,12 @@
                 </li>{/each}
             </ul>
           {/if}
+          {#if incident.notes.length > 0}
+            {#if faults.length > 0}<h3>{words.notes}</h3>{/if}
+            <div class="why">
+              {#each incident.notes as warning, index (index)}<WarningText {warning} {commandsWithButton} />{/each}
+            </div>
+          {/if}
           <IncidentEvidence evidence={lab.view?.evidence ?? []} quotes={shownQuotes} />
         </div>
       </ScrollPart>

@@ -1,6 +1,7 @@
 import { createContext } from 'svelte';
 import { analyseFaults, formatFaultsTitle, type FaultAnalysis } from '../../../shared/incident/faults.ts';
 import { listIncidentRisks } from '../../../shared/incident/risks.ts';
+import { getFirstSentence } from '../../../shared/incident/warning-text.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
@@ -31,14 +32,17 @@ export class IncidentState {
     const { view, events, pastViews } = this.lab;
     if (view === null || view.concealed === true) return null;
     const verdict = computeVerdict(view, view.at);
-    const { faults, explainedWarnings, notice } = analyseFaults(view, events);
+    const { faults, explainedWarnings, notes, notice } = analyseFaults(view, events);
     const isLive = pastViews.shownTime === null;
     const repairs = isLive ? this.repairTasks.listIncidentRepairs(verdict) : [];
-    if (faults.length + repairs.length === 0 && notice === null) return null;
-    const titleWithoutFaults = notice === null ? verdict.text : splitInterruptionMessage(notice).title;
+    if (faults.length + repairs.length + notes.length === 0 && notice === null) return null;
+    const [firstNote] = notes;
+    const titleWithoutNotice = firstNote !== undefined && verdict.healthy ? getFirstSentence(firstNote) : verdict.text;
+    const titleWithoutFaults = notice === null ? titleWithoutNotice : splitInterruptionMessage(notice).title;
     return {
       faults,
       explainedWarnings,
+      notes,
       notice,
       verdict,
       title: faults.length === 0 ? titleWithoutFaults : formatFaultsTitle(faults),

@@ -15,6 +15,7 @@ export const incidentWords = {
     repairSection: 'Ways to repair it',
     why: 'Why',
     atRisk: 'At risk',
+    notes: 'Other warnings',
     olderChanges: 'Older changes',
     otherLogLines: 'Other new lines',
     notCompared: 'Not compared',

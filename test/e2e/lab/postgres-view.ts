@@ -1,8 +1,6 @@
 import { assessCommits } from '../../../electron/products/postgres/observe/commits.ts';
-import {
-  buildPostgresReplicas,
-  type PostgresServerFacts,
-} from '../../../electron/products/postgres/observe/database-view.ts';
+import { buildPostgresReplicas } from '../../../electron/products/postgres/observe/database-view.ts';
+import type { PostgresServerFacts } from '../../../electron/products/postgres/observe/server-facts.ts';
 import { buildPostgresEntities } from '../../../electron/products/postgres/observe/entities.ts';
 import { replicationLinkCommands } from '../../../electron/products/postgres/observe/stream.ts';
 import { postgresAddressBook } from '../../fakes/products/postgres-servers.ts';
