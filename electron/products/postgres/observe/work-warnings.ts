@@ -1,6 +1,6 @@
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
-import type { Advice } from '../../../../shared/verdict/remedy.ts';
+import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { PostgresServerFacts, PostgresWarningFacts } from './server-facts.ts';
 import { describeServerWork, findServerWork, isMakingStandby, type ServerWork } from './server-work.ts';
@@ -12,7 +12,7 @@ const startupDebounceMs = 2000;
 /** Warns of work in progress on a server. The only repair that it offers is the next step of that work. */
 export function warnOfServerWork(
   server: PostgresServerFacts,
-  { database }: PostgresWarningFacts,
+  { lab, database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
   const work = findServerWork(server);
@@ -21,21 +21,27 @@ export function warnOfServerWork(
   return {
     code: 'replica/restoring',
     message: `${describeServerWork(server, work)}.`,
-    ...adviseOnWork(server, work, getQuorum(database).leaders[0] ?? null),
+    ...adviseOnWork(lab, server, work, getQuorum(database).leaders[0] ?? null),
     ...(server.sessionRefusal === null ? {} : { quote: { node: server.node.name, text: server.sessionRefusal } }),
     // A deploy runs the same tools.
     ...(work.kind === 'recovery' ? {} : { unfinished: true }),
   };
 }
 
-function adviseOnWork({ node, absenceReason }: PostgresServerFacts, work: ServerWork, primary: string | null): Advice {
+function adviseOnWork(
+  lab: string,
+  { node, absenceReason }: PostgresServerFacts,
+  work: ServerWork,
+  primary: string | null,
+): Advice {
   if (work.kind === 'tool') return { fix: 'Wait until it has ended, and start the server only then.' };
   if (work.kind === 'startup') return { fix: 'Wait: a restart would begin again. Its log shows how far it is.' };
   if (primary !== null)
     return {
       fix: `Do not let the recovery end while ${primary} is the primary, because that makes a second one. For a standby, remove the target and recovery.signal, create standby.signal, and restart the server.`,
     };
-  if (absenceReason === 'stopped') return { fix: 'The recovery runs when the server starts.' };
+  if (absenceReason === 'stopped')
+    return advise(lab, 'The recovery runs when the server starts', actionRemedy('start-server', node.name));
   if (!work.isPaused) return { fix: 'Wait until the recovery ends. Its log shows how far it is.' };
   return adviseShellCommand(
     'Check the data. If it is right, resume the recovery: at its target, that makes the server the primary',
