@@ -102,7 +102,7 @@ export interface Warning extends Advice {
    * and the leader. The warning is left out while such a link is cut.
    */
   readonly peers?: readonly string[];
-  /** Set if the warning alone leaves the lab healthy, e.g. because neither clients nor redundancy are affected. */
+  /** Set if the warning reports a fault that affects neither clients nor redundancy. The lab can then be healthy. */
   readonly informational?: true;
   /** The root cause of which this warning is a mere consequence. Missing if it is a root cause itself. */
   readonly followsFrom?: WarningReference;

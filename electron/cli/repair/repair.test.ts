@@ -24,7 +24,8 @@ function replay(trouble: string, kind: 'healthy' | 'staged'): LabView {
 const healthy = replay('standby-node-killed', 'healthy');
 const killed = replay('standby-node-killed', 'staged');
 const advising = (...remedies: Remedy[]): LabView => ({
-  ...healthy,
+  // A start is only offered for a node that does not run.
+  ...stopped(...remedies.flatMap((remedy) => (remedy.do === 'start' ? remedy.nodes : []))),
   warnings: [{ code: 'client/refused', message: 'Clients are refused.', remedies }],
 });
 const stopped = (...names: string[]): LabView => ({

@@ -1,7 +1,6 @@
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import type { Advice, Remedy } from '../../../shared/verdict/remedy.ts';
 import { computedKey, fromModelKey, type JsonKeys } from './keys.ts';
 
@@ -37,7 +36,7 @@ export const warningKeys: JsonKeys<Warning, Json.Warning> = {
   database: 'text',
   unfinished: 'flag',
   peers: ['text'],
-  informational: computedKey('flag', (warning: Warning) => isInformationalWarning(warning) || undefined),
+  informational: 'flag',
   followsFrom: { code: 'text', node: 'text', database: 'text', message: 'text' },
   ...adviceKeys,
 };

@@ -6,7 +6,7 @@ export const pacemakerSolutions: Solutions = {
   'no-fencing-device': [
     {
       on: 'leader',
-      why: 'With fencing on, Pacemaker promotes no backup until it has powered off the lost node, and it has no device for that. This lab has no power switch, so turn fencing off. In production, configure a device instead.',
+      why: 'With fencing on, Pacemaker promotes no backup until it has fenced the lost node, and it has no device for that. This lab has no power switch, so turn fencing off. In production, configure a device instead.',
       run: 'pcs property set stonith-enabled=false',
     },
   ],
