@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import xterm from '@xterm/headless';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
@@ -42,6 +42,8 @@ export function testCliLab({ recipe, key, roles, parts }: CliLabExpectations): v
   let engine: Engine;
 
   beforeAll(async () => {
+    // The labs of parallel tests take the lowest free subnets, and could take this lab's before it is restored.
+    vi.stubEnv('QUORATE_SUBNETS', '172.28.240.0/20');
     await buildCli();
     engine = await openEngine();
   });
