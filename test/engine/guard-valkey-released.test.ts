@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { recordingPath } from '../released/recordings.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { quorate } from './quorate.ts';
 
 /** A lab with the image and the services of a release, which noted nothing about the log. The tests share it. */
 const lab = setUpFolderLab('valkey', 'released');
@@ -26,6 +27,11 @@ it('keeps its writes through a snapshot, a stop and a crash, without force', asy
   await lab.do('start', 'node-1');
   await lab.healthy();
   expect(await lab.rows('node-2')).toEqual(['a']);
+});
+
+it('has a test client that works, although its image has older helper programs', async () => {
+  const { exitCode, stdout, stderr } = await quorate('drill', lab.name, '--target', 'node-3', '--restore');
+  expect(exitCode, stdout + stderr).toBe(0);
 });
 
 it('refuses to start a primary that has turned off its log while nobody looked', async () => {

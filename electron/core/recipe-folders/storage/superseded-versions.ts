@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import type { RecipeFile, BashScript } from '../format/recipe-file.ts';
+import type { RecipeFile, BashScript, FileStep } from '../format/recipe-file.ts';
 import { readRecipeFolder, resolveRecipeFolder, decodeUtf8Text } from './folder-files.ts';
 import { isBuildFile } from './version.ts';
 
@@ -61,7 +61,30 @@ export function adaptRecipeToOldImage(
     return { ...database, status: [...updateScripts, embedPrograms(database.status, programs)].join('\n') };
   });
   const data = currentRecipe.data && { ...currentRecipe.data, programs };
-  return { ...currentRecipe, needs: oldRecipe.needs, services, databases, data };
+  return { ...embedInStepsAndClient(currentRecipe, programs), needs: oldRecipe.needs, services, databases, data };
+}
+
+/** Embeds the helper programs in the steps that change an existing lab, and in the scripts of its test client. */
+function embedInStepsAndClient(recipe: RecipeFile, programs: HelperPrograms): RecipeFile {
+  const embed = (script: BashScript) => embedPrograms(script, programs);
+  const adapt = (steps: readonly FileStep[]) => steps.map((step) => ({ ...step, run: embed(step.run) }));
+  const { upgrade, recoverQuorum, canary } = recipe;
+  return {
+    ...recipe,
+    join: adapt(recipe.join),
+    leave: adapt(recipe.leave),
+    forget: adapt(recipe.forget),
+    actions: recipe.actions.map((action) => ({ ...action, steps: adapt(action.steps) })),
+    upgrade: upgrade && { ...upgrade, steps: adapt(upgrade.steps) },
+    recoverQuorum: recoverQuorum && { ...recoverQuorum, steps: adapt(recoverQuorum.steps) },
+    canary: canary && {
+      ...canary,
+      write: embed(canary.write),
+      has: embed(canary.has),
+      list: embed(canary.list),
+      remove: embed(canary.remove),
+    },
+  };
 }
 
 /**
