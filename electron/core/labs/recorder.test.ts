@@ -223,3 +223,17 @@ test.each([true, false])('records the changes of views, whether it keeps the vie
   expect(actions(record)).toContain('leader');
   expect(recorder.getPastView(before.name, after.at).view !== null).toBe(keepsPast);
 });
+
+test('derives its events from the view that users see', () => {
+  const recorder = new FlightRecorder(
+    () => 0,
+    false,
+    (view) => ({ ...view, databases: [] }),
+  );
+  const view = labView({ nodes: 3 });
+  recorder.setObserving(view.name, true);
+  recorder.recordView(view);
+  const onEvents = vi.fn();
+  recorder.subscribe(view.name, onEvents);
+  expect(actions(onEvents.mock.calls[0]![0])).toEqual(['start']);
+});

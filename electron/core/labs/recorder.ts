@@ -81,7 +81,7 @@ export class FlightRecorder {
   constructor(
     private readonly now: () => Millis,
     private readonly storesPastViews = true,
-    /** Returns a view as users see it, which is how it is stored. */
+    /** Returns a view as users see it, which is how it is stored and turned into events. */
     private readonly toShownView = (view: LabView) => view,
   ) {}
 
@@ -153,11 +153,12 @@ export class FlightRecorder {
     const validFrom = getValidFrom(view, history.haltTimeByNode);
     const runningNodes = view.nodes.filter(({ state }) => state === 'running');
     history.haltTimeByNode = new Map(runningNodes.map(({ name }) => [name, history.haltTimeByNode.get(name) ?? null]));
+    const shownView = this.toShownView(view);
     if (this.storesPastViews) {
-      history.pastViews.store(withBoundPorts(this.toShownView(view)), validFrom);
+      history.pastViews.store(withBoundPorts(shownView), validFrom);
       history.pastNetworks.store(network, validFrom);
     }
-    for (const draft of history.changeDetector.deriveEvents(view)) this.add(view.name, draft);
+    for (const draft of history.changeDetector.deriveEvents(shownView)) this.add(view.name, draft);
   }
 
   /** Returns the lab as it was at a given time. */
