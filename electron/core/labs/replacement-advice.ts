@@ -20,10 +20,9 @@ const mayHaveUnusableData = (warning: Warning) =>
 function adviseReplacement({ name, databases }: LabView, warning: Warning): Warning {
   const { node, fix, remedies = [] } = warning;
   if (node === undefined || !mayHaveUnusableData(warning) || remedies.some(isNodeRemoval)) return warning;
-  const hasOtherSource = databases
-    .filter(({ id }) => id === (warning.database ?? id))
-    .map(getQuorum)
-    .every(({ state, leader }) => state === 'quorum' && leader !== node);
+  const quorums = databases.filter(({ id }) => id === (warning.database ?? id)).map(getQuorum);
+  const hasOtherSource =
+    quorums.length > 0 && quorums.every(({ state, leader }) => state === 'quorum' && leader !== node);
   if (!hasOtherSource) return warning;
   const certainIntroduction = remedies.length === 0 ? `Replace ${node}` : `Or replace ${node}`;
   const introduction = isUnusableReplica(warning) ? certainIntroduction : `If its data is damaged, replace ${node}`;

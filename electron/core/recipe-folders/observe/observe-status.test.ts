@@ -90,20 +90,13 @@ it('shows an outage of all nodes once, with the action that the script names', a
   ]);
 });
 
-it('advises replacing a node that the cluster has removed, and one that it counts without a container', async () => {
+it('advises replacing a node that the cluster has removed', async () => {
   const lab = await startHealthyRaftLab();
   lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1, [1, 2, 4]));
   await lab.readState(2000);
   await lab.readState(2000);
   const { view } = await lab.readState(2000);
   expect(view.warnings.map(({ code, remedies }) => [code, remedies])).toEqual([
-    [
-      'member/no-container',
-      [
-        { do: 'replace-member', node: 'node-4' },
-        { do: 'remove-member', node: 'node-4' },
-      ],
-    ],
     ['node/removed', [{ do: 'replace-member', node: 'node-3' }]],
   ]);
 });

@@ -75,13 +75,12 @@ function describeQuorumLoss({ recipeFile, database }: DatabaseWarningFacts): str
 }
 
 /**
- * Lists the warnings about the voters of a `majority` database: the quorum is lost, a member has no container, the
- * number of voters is even, or a server needs the votes of all voters.
+ * Lists the warnings about the voters of a `majority` database: the quorum is lost, the number of voters is even,
+ * or a server needs the votes of all voters.
  */
 function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return [
     ...listLostQuorumWarnings(facts, hasPersisted),
-    ...listMissingContainerWarnings(facts, hasPersisted),
     // The number of voters is only judged once it is final.
     ...(areAllNodesMembers(facts) ? [...listEvenVoterWarnings(facts), ...listAllVotesNeededWarnings(facts)] : []),
   ];
@@ -110,25 +109,6 @@ function listLostQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPe
       ...buildQuorumAdvice(facts, describeMissingVoterRepairs(database, quorum)),
     },
   ];
-}
-
-/** Warns about each voter that the database still lists, although the lab no longer has its node. */
-function listMissingContainerWarnings(
-  { lab, database, reports }: DatabaseWarningFacts,
-  hasPersisted: HasPersisted,
-): readonly Warning[] {
-  const { state, members } = getQuorum(database);
-  const hasContainer = (node: string) => reports.some(({ name }) => name === node);
-  return [...new Set(members)]
-    .filter((node) => !hasContainer(node) && hasPersisted(`gone ${node}`, warningDelaysMs.server))
-    .map((node): Warning => ({
-      code: 'member/no-container',
-      message: `${database.short} counts ${node} as a member, but its container is gone.`,
-      ...(state === 'lost' ? { fix: 'It can be replaced once there is a quorum.' } : adviseReplaceOrRemove(lab, node)),
-      node,
-      // This hides the warning while the cluster is being formed.
-      unfinished: true,
-    }));
 }
 
 function listEvenVoterWarnings({ database }: DatabaseWarningFacts): readonly Warning[] {
@@ -303,14 +283,4 @@ function chooseAdvice(
   if (fromSentence === null) return fromRepairField ?? fromLog;
   // If both have the same fix, prefer the advice from the log, which includes a quote.
   return fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
-}
-
-/** Advises on a member whose container is gone: replace it, or remove it from the cluster. */
-function adviseReplaceOrRemove(lab: string, node: string): Advice {
-  const replace = { do: 'replace-member', node } as const;
-  const remove = { do: 'remove-member', node } as const;
-  return {
-    fix: `Replace it: ${quoteRemedy(lab, replace)}. Or go on without it: ${quoteRemedy(lab, remove)}`,
-    remedies: [replace, remove],
-  };
 }
