@@ -2,11 +2,12 @@ import { nodeTroubles } from '../../core/recipes/troubles/common.ts';
 import type { RecipeTroubles, Trouble } from '../../core/recipes/troubles/trouble.ts';
 import { postgresPrimaryTroubles, buildPsqlClientScripts } from '../postgres/troubles/troubles.ts';
 import { openatticDatabaseName, databaseIniFile } from './commands.ts';
+import { openatticVariants } from './variants.ts';
 
 const readIniValue = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIniFile})`;
 
 /** A shell line that exports the host's current connection settings for libpq. */
-const exportConnectionLine = `export PGHOST=${readIniValue('host')} PGUSER=${readIniValue('user')} PGDATABASE=${readIniValue('name')} PGPASSWORD=${readIniValue('password')}`;
+const exportConnectionLine = `export PGHOST=${readIniValue('host')} PGPORT=${readIniValue('port')} PGUSER=${readIniValue('user')} PGDATABASE=${readIniValue('name')} PGPASSWORD=${readIniValue('password')}`;
 
 /**
  * Declares a trouble that runs a script on node-2, and expects a warning about that node. The node is named directly
@@ -45,4 +46,5 @@ export const openatticTroubles: RecipeTroubles = {
     // The brackets keep the pattern from matching the shell that runs this script.
     defineHostTrouble('agent-hangs', 'The agent of a host hangs', 'pkill -STOP -f "oa-agen[t]"'),
   ],
+  variants: openatticVariants,
 };

@@ -11,6 +11,7 @@ import { buildLxdFaultScripts } from './fault-scripts.ts';
 import { lxdLinkTroubles } from './links.ts';
 import { lxdMarginTroubles } from './margins.ts';
 import { advisesWithoutButton } from '../../../core/recipes/troubles/claims.ts';
+import { buildLxdVariants } from './variants.ts';
 
 /**
  * Returns all troubles of the LXD and Incus recipes: the faults that `quorate recipe test` injects. In a trouble:
@@ -39,6 +40,7 @@ export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
       ...lxdMarginTroubles(dialect),
       ...lxdLinkTroubles(dialect),
     ],
+    variants: buildLxdVariants(dialect),
   };
 }
 

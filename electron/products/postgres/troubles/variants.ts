@@ -13,7 +13,7 @@ const awaitStandbys = (count: number, condition = 'true') =>
   }) as const;
 
 /** Returns the variants of a single server, which apply to every recipe with PostgreSQL. */
-const postgresServerVariants = (on: 'leader' | 'all'): readonly HealthyVariant[] => [
+export const postgresServerVariants = (on: 'leader' | 'all'): readonly HealthyVariant[] => [
   {
     name: 'scram-everywhere',
     title: 'Even the superuser needs a password on the unix socket',
