@@ -22,6 +22,7 @@ import { buildFolderRecipeData } from './plans/data.ts';
 import { buildFolderRecoveryAction } from './plans/recover.ts';
 import { buildFolderVersions } from './plans/upgrade.ts';
 import { getPreviousImageName } from './storage/recipe-images.ts';
+import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
 
 /**
  * Converts the validated `recipe.yaml` of a recipe folder into an ordinary `Recipe`, the same interface that built-in
@@ -55,7 +56,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       warnings: folderWarnings,
       parameters: [...file.settings, formParameter, openNetworkParameter],
       console: file.console,
-      ...(file.connect.length === 0 ? {} : { connections: file.connect }),
+      ...(file.connect.length === 0 ? {} : { connections: listConnections(file) }),
       privileges: [
         ...toPrivileges(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
         openNetworkPrivilege,
@@ -111,3 +112,10 @@ function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] 
   );
   return [...ports, ...unlistedPorts.map((port): KnownPort => ({ ...port, transport: 'TCP' }))];
 }
+
+/** Ties each entry of `connect` to the database with its port, so that it follows the servers to another port. */
+const listConnections = ({ connect, databases }: RecipeFile): readonly ConnectionTemplate[] =>
+  connect.map((template) => {
+    const database = databases.find(({ ports }) => ports?.clients === template.port);
+    return database === undefined ? template : { ...template, database: database.id };
+  });

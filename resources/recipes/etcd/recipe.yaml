@@ -74,7 +74,7 @@ join:
       etcdctl user list >/dev/null
       list=$(etcdctl member list)
       while IFS=, read -r id _ name url _; do
-        [[ $url != *"//$address:2380"* ]] || continue
+        [[ $url != *"//$address:"* ]] || continue
         name=${name# } host=${url#*//}
         ! grep -q "^$id,.*true$" <<<"$list" || refuse "etcd already has the learner ${name:-$id}. Promote or remove it first."
         curl -skm 5 -o /dev/null "${url# }/version" || refuse "etcd adds no member while ${name:-$host} does not respond. Start or remove it first."
@@ -90,7 +90,9 @@ join:
   # etcd refuses this until all members have been connected for 5 s.
   - title: Add a learner
     on: peer
-    run: etcdctl member add "$node" --learner --peer-urls="http://$address:2380" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
+    run: |
+      url=$(etcdctl member list -w json | jq -r '.members[0].peerURLs[0]')
+      etcdctl member add "$node" --learner --peer-urls="${url%%:*}://$address:${url##*:}" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
     save: cluster
     retry: [unhealthy cluster]
     timeout: 30
@@ -98,12 +100,13 @@ join:
     run: |
       base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
       sed -i -E "s/^name:.*/name: $node/; /^(initial-cluster|initial-cluster-state|force-new-cluster):/d; s/\b$leaderAddress\b/$address/g" /etc/etcd.yaml
+      [ ! -e /etc/default/etcdctl ] || sed -i "s/\b$leaderAddress\b/$address/g" /etc/default/etcdctl
       printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
       systemctl enable --now etcd
   - &promote
     title: Promote the learner
     on: peer
-    run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
+    run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:" | cut -d, -f1)"
     retry: [in sync with leader]
 
 leave:
@@ -111,7 +114,7 @@ leave:
     on: peer
     run: |
       list=$(etcdctl member list)
-      for id in $(awk -F, -v url="//$address:2380" 'index($4, url) { print $1 }' <<<"$list"); do
+      for id in $(awk -F, -v url="//$address:" 'index($4, url) { print $1 }' <<<"$list"); do
         etcdctl member remove "$id"
       done
     # If the leader is removed, it can stop before it has responded.
@@ -126,7 +129,7 @@ actions:
     steps:
       - title: Move the leader
         on: leader
-        run: etcdctl move-leader "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
+        run: etcdctl move-leader "$(etcdctl member list | grep -F "//$address:" | cut -d, -f1)"
   promote:
     title: Promote this learner
     help: Gives a learner its vote, as soon as it has caught up.
@@ -190,11 +193,12 @@ recoverQuorum:
     - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
+        url=$(grep -oP '^initial-advertise-peer-urls:\W*\K[\w:/.-]+' /etc/etcd.yaml)
         trap 'systemctl start etcd' EXIT
         systemctl stop etcd
         cd /var/lib/etcd && rm -rf alone
         etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
-          --initial-advertise-peer-urls "http://$address:2380" --initial-cluster "$node=http://$address:2380" \
+          --initial-advertise-peer-urls "$url" --initial-cluster "$node=$url" \
           --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
         # One rename, so that member has all the data whenever this is interrupted.
         mv -T --exchange alone/member member

@@ -170,7 +170,7 @@ join:
       etcdctl user list >/dev/null
       list=$(etcdctl member list)
       while IFS=, read -r id _ name url _; do
-        [[ $url != *"//$address:2380"* ]] || continue
+        [[ $url != *"//$address:"* ]] || continue
         name=${name# } host=${url#*//}
         ! grep -q "^$id,.*true$" <<<"$list" || refuse "etcd already has the learner ${name:-$id}. Promote or remove it first."
         curl -skm 5 -o /dev/null "${url# }/version" || refuse "etcd adds no member while ${name:-$host} does not respond. Start or remove it first."
@@ -179,7 +179,7 @@ join:
     on: leader
     check: true
     run: |
-      [[ $(ask-http 8008 /patroni) != *'"pause": true'* ]] || { echo 'Patroni is paused, so it would create no standby. Resume it first.' >&2; exit 1; }
+      [[ $(ask-patroni /patroni) != *'"pause": true'* ]] || { echo 'Patroni is paused, so it would create no standby. Resume it first.' >&2; exit 1; }
       login() { python3 -c 'import sys, yaml; print(yaml.safe_load(sys.stdin)["postgresql"]["authentication"]["replication"].get(sys.argv[1], ""))' "$1" </etc/patroni/config.yml; }
       said=$(PGUSER=$(login username) PGPASSWORD=$(login password) psql -Xw "host=$leaderAddress replication=true" -c IDENTIFY_SYSTEM 2>&1) && exit
       # A rule for the standbys need not cover the primary's own address.
@@ -197,7 +197,9 @@ join:
   # etcd refuses this until all members have been connected for 5 s.
   - title: Add a learner to etcd
     on: peer
-    run: etcdctl member add "$node" --learner --peer-urls="http://$address:2380" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
+    run: |
+      url=$(etcdctl member list -w json | jq -r '.members[0].peerURLs[0]')
+      etcdctl member add "$node" --learner --peer-urls="${url%%:*}://$address:${url##*:}" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
     save: cluster
     retry: [unhealthy cluster]
     timeout: 30
@@ -205,11 +207,12 @@ join:
     run: |
       base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
       sed -i -E "s/^name:.*/name: $node/; /^(initial-cluster|initial-cluster-state|force-new-cluster):/d; s/\b$leaderAddress\b/$address/g" /etc/etcd.yaml
+      [ ! -e /etc/default/etcdctl ] || sed -i "s/\b$leaderAddress\b/$address/g" /etc/default/etcdctl
       printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
       systemctl enable --now etcd
   - title: Promote the learner
     on: peer
-    run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
+    run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:" | cut -d, -f1)"
     retry: [in sync with leader]
   # Tags belong to one node, and only the founder may create the cluster.
   - title: Start Patroni
@@ -217,7 +220,7 @@ join:
       config=$(awk '/^[a-z]/ { skips = /^(name|tags|bootstrap):/ } !skips' /etc/patroni/config.yml | sed -E "/\b(listen|connect_address):/s/\b$leaderAddress\b/$address/g")
       printf '%s\n' "name: $node" 'tags: { nofailover: false }' "$config" >/etc/patroni/config.yml
       chmod a+r /etc/patroni/config.yml
-      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:2379,}:2379\"/" /etc/patroni/config.yml
+      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:$etcdPort,}:$etcdPort\"/" /etc/patroni/config.yml
       systemctl enable --now patroni
   - title: Turn strict mode on again, if a recovery has turned it off
     on: leader
@@ -243,7 +246,7 @@ leave:
     on: peer
     run: |
       list=$(etcdctl member list)
-      for id in $(awk -F, -v url="//$address:2380" 'index($4, url) { print $1 }' <<<"$list"); do
+      for id in $(awk -F, -v url="//$address:" 'index($4, url) { print $1 }' <<<"$list"); do
         etcdctl member remove "$id"
       done
     # If the leader is removed, it can stop before it has responded.
@@ -254,7 +257,7 @@ forget:
   - title: Update the addresses of etcd
     on: others
     run: |
-      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:2379,}:2379\"/" /etc/patroni/config.yml
+      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:$etcdPort,}:$etcdPort\"/" /etc/patroni/config.yml
 
 actions:
   switchover:
@@ -309,7 +312,7 @@ actions:
         on: all
         run: |
           systemctl -q is-active patroni || exit 0
-          [[ $(ask-http 8008 /patroni) == *'"pause": true'* ]] || { echo "Patroni on $node is not paused." && exit 1; }
+          [[ $(ask-patroni /patroni) == *'"pause": true'* ]] || { echo "Patroni on $node is not paused." && exit 1; }
         retry: true
   resume:
     title: Resume Patroni
@@ -396,7 +399,7 @@ actions:
     effect: ends split
     steps:
       - *restart-patroni
-      - { title: Wait until it responds, run: ask-http 8008 /patroni >/dev/null, retry: true }
+      - { title: Wait until it responds, run: ask-patroni /patroni >/dev/null, retry: true }
   reinit:
     title: Copy the data again
     help: Replaces the data of this standby by a new copy, e.g. if it cannot be rewound.
@@ -428,11 +431,12 @@ recoverQuorum:
     - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
+        url=$(grep -oP '^initial-advertise-peer-urls:\W*\K[\w:/.-]+' /etc/etcd.yaml)
         trap 'systemctl start etcd' EXIT
         systemctl stop etcd
         cd /var/lib/etcd && rm -rf alone
         etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
-          --initial-advertise-peer-urls "http://$address:2380" --initial-cluster "$node=http://$address:2380" \
+          --initial-advertise-peer-urls "$url" --initial-cluster "$node=$url" \
           --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
         # One rename, so that member has all the data whenever this is interrupted.
         mv -T --exchange alone/member member
@@ -459,14 +463,14 @@ recoverQuorum:
         sed -i -E 's/(nofailover: *)(true|yes|on)\b/\1false/I; s/(failover_priority: *)(0|-[0-9]+)\b/\11/' /etc/patroni/config.yml
     - title: Let Patroni use only this etcd
       run: |
-        sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:2379,}:2379\"/" /etc/patroni/config.yml
+        sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:$etcdPort,}:$etcdPort\"/" /etc/patroni/config.yml
         if systemctl -q is-active patroni; then systemctl kill --signal=KILL patroni; fi
         systemctl enable --now patroni
     - title: Wait until it is the primary
       retry: true
       timeout: 120
       run: |
-        curl -sfo /dev/null 127.0.0.1:8008/primary && [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = f ] || { tail -n 1 /var/log/services/patroni/current; exit 1; }
+        ask-patroni /primary >/dev/null && [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = f ] || { tail -n 1 /var/log/services/patroni/current; exit 1; }
     - title: Pause Patroni again, if it was paused
       run: |
         [ -e /etc/patroni/was-pause ] || exit 0
@@ -750,3 +754,31 @@ troubles:
     about: follower
     says: The disk is full
     mend: [{ on: follower, run: rm /dev/shm/fill }]
+
+variants:
+  other-ports:
+    title: PostgreSQL uses port 5433, and Patroni's REST API port 8009
+    stage:
+      - { on: followers, run: systemctl stop patroni }
+      - run: &movePorts sed -i 's/:5432/:5433/; s/:8008/:8009/g' /etc/patroni/config.yml && systemctl restart patroni
+      - run: until curl -sf 127.0.0.1:8009/primary; do sleep 0.5; done
+      - { on: followers, run: *movePorts }
+      - run: until [ "$(psql -XAtp 5433 -c 'SELECT count(*) FROM pg_stat_replication')" = 2 ]; do sleep 0.5; done
+  api-tls:
+    title: The REST API has TLS and a password
+    stage:
+      - on: all
+        run: |
+          cd /etc/patroni
+          openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$node" -keyout api.key -out api.crt
+          chown postgres api.key
+          sed -i '/^restapi:/s| }$|, certfile: /etc/patroni/api.crt, keyfile: /etc/patroni/api.key, authentication: { username: admin, password: example } }|' config.yml
+          echo 'ctl: { insecure: true }' >>config.yml
+          systemctl reload patroni
+          until curl -sfk https://127.0.0.1:8008/health; do sleep 0.5; done
+  other-names:
+    title: The standbys have other names than their nodes, and one has a tag
+    stage:
+      - { on: follower, run: 'sed -i "s/nofailover: false/&, noloadbalance: true/" /etc/patroni/config.yml' }
+      - { on: followers, run: 'sed -i "s/^name: node-/name: db/" /etc/patroni/config.yml && systemctl restart patroni' }
+      - run: until [ "$(psql -XAtc "SELECT count(*) FROM pg_stat_replication WHERE application_name LIKE 'db%'")" = 2 ]; do sleep 0.5; done

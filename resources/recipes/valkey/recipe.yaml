@@ -113,12 +113,12 @@ bootstrap:
       [ "$quorum" -le "$count" ] || { echo "The quorum of $quorum is more than the number of nodes. Add nodes, or set quorum=$count." >&2; exit 1; }
   - title: Start the primary and its replicas
     run: |
-      [ "$node" = "$leader" ] || echo "replicaof $leaderAddress 6379" >>/etc/valkey/valkey.conf
+      [ "$node" = "$leader" ] || echo "replicaof $leaderAddress $valkeyPort" >>/etc/valkey/valkey.conf
       systemctl enable --now valkey
   # Sentinels ask the primary for its replicas when they start, and then only every 10 s.
   - &replicate
     title: Wait for the replication
-    run: valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'
+    run: valkey-cli -p $valkeyPort INFO replication | grep -E 'role:master|master_link_status:up'
     retry: true
   - &sentinel
     title: Start Sentinel
@@ -134,14 +134,14 @@ join:
         if [ -z "$server" ]; then
           login=$(jq -n '{ primaryuser: "", primaryauth: (env.REDISCLI_AUTH // "") }')
         else
-          [ "$server" != "$address" ] && login=$(timeout 2 valkey-cli -e -h "$server" --json CONFIG GET primaryuser primaryauth 2>/dev/null) || continue
+          [ "$server" != "$address" ] && login=$(timeout 2 valkey-cli -e -p $valkeyPort -h "$server" --json CONFIG GET primaryuser primaryauth 2>/dev/null) || continue
         fi
         user=$(jq -r .primaryuser <<<"$login") password=$(jq -r .primaryauth <<<"$login")
         said=$(
           if [ -n "$password" ]; then export REDISCLI_AUTH=$password; else unset REDISCLI_AUTH; fi
-          valkey-cli -h "$leaderAddress" ${user:+--user "$user"} PING 2>&1
+          valkey-cli -p $valkeyPort -h "$leaderAddress" ${user:+--user "$user"} PING 2>&1
         ) || continue
-        [ "$said" = PONG ] && said=$(valkey-cli ACL DRYRUN "${user:-default}" PSYNC '?' -1) && [ "$said" = OK ] || continue
+        [ "$said" = PONG ] && said=$(valkey-cli -p $valkeyPort ACL DRYRUN "${user:-default}" PSYNC '?' -1) && [ "$said" = OK ] || continue
         echo "${server:-requirepass}"
         exit
       done
@@ -168,14 +168,14 @@ join:
       [[ $theirs != *'sentinel monitor lab '* ]] || printf '%s\n' "$theirs" "sentinel announce-ip $address" >/etc/valkey/sentinel.conf
   - title: Start a replica
     run: |
-      printf '\n%s\n' "replicaof $leaderAddress 6379" >>/etc/valkey/valkey.conf
+      printf '\n%s\n' "replicaof $leaderAddress $valkeyPort" >>/etc/valkey/valkey.conf
       systemctl enable --now valkey
   # CONFIG SET and ACL SETUSER change no file.
   - title: Adopt the settings that are only in memory
     retry: [Could not connect, LOADING]
     run: |
       shopt -s inherit_errexit
-      ask() { valkey-cli -e -h "$1" --json "${@:2}"; }
+      ask() { valkey-cli -e -p $valkeyPort -h "$1" --json "${@:2}"; }
       own=$(ask 127.0.0.1 CONFIG GET '*')
       theirs=$(ask "$leaderAddress" CONFIG GET '*')
       users=$(ask "$leaderAddress" ACL LIST)
@@ -188,7 +188,7 @@ join:
         ask 127.0.0.1 ACL USERS | jq -r --argjson users "$users" '(. - ($users | map(split(" ")[1])))[] | "ACL DELUSER \(@json)"'
         jq -r 'select(.aclfile != "") | "ACL SAVE"' <<<"$own"
         echo 'CONFIG REWRITE'
-      } | valkey-cli)
+      } | valkey-cli -p $valkeyPort)
       # A setting that needs a restart stays as it is in the primary's file.
       ! grep -vE "^(OK|1|)$|can't set (immutable|protected) config" <<<"$said"
   - *replicate
@@ -203,44 +203,44 @@ join:
         [ -e "$1" ] || return 0
         wanted=$(<"$1") && wanted=${wanted:-$quorum}
         valkey-cli -e "${@:3}" $(($2 < wanted ? $2 : wanted))
-        valkey-cli -e CONFIG REWRITE
+        valkey-cli -e -p $valkeyPort CONFIG REWRITE
         [ "$2" -lt "$wanted" ] || rm "$1"
       }
-      raise /etc/valkey/quorum-lowered "$count" -p 26379 SENTINEL SET lab quorum
-      raise /etc/valkey/min-replicas-lowered $((count - 1)) CONFIG SET min-replicas-to-write
+      raise /etc/valkey/quorum-lowered "$count" -p $sentinelPort SENTINEL SET lab quorum
+      raise /etc/valkey/min-replicas-lowered $((count - 1)) -p $valkeyPort CONFIG SET min-replicas-to-write
 
 leave:
   # SENTINEL FAILOVER alone loses what the old primary acknowledges until it is told.
   - title: Refuse writes and hand over, if it is the primary
     run: &handOver |
-      own=$(valkey-cli -e CONFIG GET replica-announce-ip | sed -n 2p) || exit 0
+      own=$(valkey-cli -e -p $valkeyPort CONFIG GET replica-announce-ip | sed -n 2p) || exit 0
       [[ $(primary-address $addresses) == "$own" && $addresses == *' '* ]] || exit 0
       within() { local end=$((SECONDS + $1)); until "${@:3}"; do [ $SECONDS -lt $end ] || { echo "$2" >&2; exit 1; }; sleep 0.2; done; }
       # Sentinel chooses by priority first, and also takes a replica that has never been connected.
       copied() {
-        current=$(valkey-cli --json ROLE | jq -c --argjson end "$offset" '[.[2][] | select(.[2] | tonumber >= $end) | .[0]]')
+        current=$(valkey-cli -p $valkeyPort --json ROLE | jq -c --argjson end "$offset" '[.[2][] | select(.[2] | tonumber >= $end) | .[0]]')
         for other in $addresses; do
-          known=$(valkey-cli -e -t 1 -h "$other" -p 26379 --json SENTINEL REPLICAS lab 2>/dev/null) || continue
+          known=$(valkey-cli -e -t 1 -h "$other" -p $sentinelPort --json SENTINEL REPLICAS lab 2>/dev/null) || continue
           jq -e --argjson current "$current" 'all(.["slave-priority"] == "0" or (.flags | contains("s_down")) or (.ip | IN($current[])))' <<<"$known" >/dev/null ||
             [[ $force == true && $SECONDS -gt 3 ]] || return 1
         done
       }
-      asked() { for other in $addresses; do [ "$other" = "$own" ] || ! valkey-cli -e -t 1 -h "$other" -p 26379 SENTINEL FAILOVER lab || return 0; done; return 1; }
+      asked() { for other in $addresses; do [ "$other" = "$own" ] || ! valkey-cli -e -t 1 -h "$other" -p $sentinelPort SENTINEL FAILOVER lab || return 0; done; return 1; }
       replaced() { now=$(primary-address $addresses) && [ "$now" != "$own" ]; }
       # With min-replicas-max-lag 0, the primary ignores min-replicas-to-write.
-      before=$(valkey-cli -e CONFIG GET min-replicas-to-write min-replicas-max-lag)
-      trap 'valkey-cli CONFIG SET $before; valkey-cli CONFIG REWRITE' EXIT
-      valkey-cli -e CONFIG SET min-replicas-to-write 99 min-replicas-max-lag 10
-      offset=$(valkey-cli -e ROLE | sed -n 2p)
+      before=$(valkey-cli -e -p $valkeyPort CONFIG GET min-replicas-to-write min-replicas-max-lag)
+      trap 'valkey-cli -p $valkeyPort CONFIG SET $before; valkey-cli -p $valkeyPort CONFIG REWRITE' EXIT
+      valkey-cli -e -p $valkeyPort CONFIG SET min-replicas-to-write 99 min-replicas-max-lag 10
+      offset=$(valkey-cli -e -p $valkeyPort ROLE | sed -n 2p)
       within 15 'A replica that Sentinel could promote does not catch up.' copied
       within 30 'No Sentinel begins a failover.' asked
       within 30 'The failover does not end.' replaced
-      valkey-cli -e REPLICAOF "$now" 6379
+      valkey-cli -e -p $valkeyPort REPLICAOF "$now" $valkeyPort
     timeout: 90
   - title: Fail over, if it is a primary that is down
     on: peer
     run: |
-      [ "$(primary-address)" != "$address" ] || timeout 1 valkey-cli -e -h "$address" PING || valkey-cli -e -p 26379 SENTINEL FAILOVER lab
+      [ "$(primary-address)" != "$address" ] || timeout 1 valkey-cli -e -p $valkeyPort -h "$address" PING || valkey-cli -e -p $sentinelPort SENTINEL FAILOVER lab
     retry: [INPROG, NOGOODSLAVE]
     timeout: 30
   # A Sentinel that is reset while it still names the removed primary never finds the new one.
@@ -248,7 +248,7 @@ leave:
   - title: Wait until no other node follows it
     on: others
     run: |
-      while said=$(valkey-cli -p 26379 SENTINEL PRIMARY lab; valkey-cli ROLE | sed -n 2p; :) && grep -qxF "$address" <<<"$said"; do sleep 0.2; done
+      while said=$(valkey-cli -p $sentinelPort SENTINEL PRIMARY lab; valkey-cli -p $valkeyPort ROLE | sed -n 2p; :) && grep -qxF "$address" <<<"$said"; do sleep 0.2; done
   - title: Stop Sentinel and Valkey
     run: systemctl disable --now sentinel valkey
 
@@ -259,15 +259,15 @@ forget:
     run: |
       running=0
       for other in $addresses; do
-        if timeout 1 valkey-cli -e -h "$other" -p 26379 PING >/dev/null 2>&1; then running=$((running + 1)); fi
+        if timeout 1 valkey-cli -e -h "$other" -p $sentinelPort PING >/dev/null 2>&1; then running=$((running + 1)); fi
       done
-      valkey-cli -e -p 26379 SENTINEL RESET lab
-      until [ "$(valkey-cli -p 26379 --json SENTINEL SENTINELS lab | jq length)" -ge $((running - 1)) ]; do sleep 0.2; done
+      valkey-cli -e -p $sentinelPort SENTINEL RESET lab
+      until [ "$(valkey-cli -p $sentinelPort --json SENTINEL SENTINELS lab | jq length)" -ge $((running - 1)) ]; do sleep 0.2; done
   - title: Wait until the Sentinels know the replicas again
     on: others
     run: &replicasKnown |
-      replicas=$(valkey-cli -e -h "$(primary-address)" --json ROLE | jq '.[2] | length')
-      until [ "$(valkey-cli -p 26379 --json SENTINEL REPLICAS lab | jq length)" -ge "$replicas" ]; do sleep 0.2; done
+      replicas=$(valkey-cli -e -p $valkeyPort -h "$(primary-address)" --json ROLE | jq '.[2] | length')
+      until [ "$(valkey-cli -p $sentinelPort --json SENTINEL REPLICAS lab | jq length)" -ge "$replicas" ]; do sleep 0.2; done
 
 actions:
   failover:
@@ -287,8 +287,8 @@ actions:
     steps:
       - title: Set replica-priority
         run: |
-          valkey-cli -e CONFIG SET replica-priority "$priority"
-          valkey-cli -e CONFIG REWRITE
+          valkey-cli -e -p $valkeyPort CONFIG SET replica-priority "$priority"
+          valkey-cli -e -p $valkeyPort CONFIG REWRITE
   monitor:
     title: Monitor the primary again
     help: For a Sentinel after SENTINEL REMOVE. It gets the primary that the others name, and the settings of the lab.
@@ -298,8 +298,8 @@ actions:
       - title: Tell Sentinel its primary
         run: |
           primary=$(primary-address $addresses)
-          valkey-cli -e -p 26379 SENTINEL MONITOR lab "$primary" 6379 "$quorum"
-          valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds "$downAfter" failover-timeout 4000 auth-pass "${REDISCLI_AUTH:-}"
+          valkey-cli -e -p $sentinelPort SENTINEL MONITOR lab "$primary" $valkeyPort "$quorum"
+          valkey-cli -e -p $sentinelPort SENTINEL SET lab down-after-milliseconds "$downAfter" failover-timeout 4000 auth-pass "${REDISCLI_AUTH:-}"
   reset-sentinels:
     title: Let each Sentinel forget those that are gone
     help: Runs SENTINEL RESET on one Sentinel after the other. Each then finds the running Sentinels and replicas again.
@@ -309,12 +309,12 @@ actions:
     steps:
       # The others would forget it, and could then form a majority that is too small.
       - title: Check that the Sentinel of each node runs
-        run: for other in $addresses; do valkey-cli -e -t 2 -h "$other" -p 26379 PING; done
+        run: for other in $addresses; do valkey-cli -e -t 2 -h "$other" -p $sentinelPort PING; done
       - title: Reset Sentinel
         on: all
         run: |
-          valkey-cli -e -p 26379 SENTINEL RESET lab
-          until [ "$(valkey-cli -p 26379 --json SENTINEL SENTINELS lab | jq length)" -ge $(($(wc -w <<<"$addresses") - 1)) ]; do sleep 0.2; done
+          valkey-cli -e -p $sentinelPort SENTINEL RESET lab
+          until [ "$(valkey-cli -p $sentinelPort --json SENTINEL SENTINELS lab | jq length)" -ge $(($(wc -w <<<"$addresses") - 1)) ]; do sleep 0.2; done
       - { title: Wait until the Sentinels know the replicas again, on: all, run: *replicasKnown }
   min-replicas:
     title: Set the replicas needed to write
@@ -336,8 +336,8 @@ actions:
       - title: Set min-replicas-to-write
         on: all
         run: |
-          valkey-cli -e CONFIG SET min-replicas-to-write "$count"
-          valkey-cli -e CONFIG REWRITE
+          valkey-cli -e -p $valkeyPort CONFIG SET min-replicas-to-write "$count"
+          valkey-cli -e -p $valkeyPort CONFIG REWRITE
           rm -f /etc/valkey/min-replicas-lowered
 
 upgrade:
@@ -358,7 +358,7 @@ recoverQuorum:
       run: |
         systemctl -q is-active valkey || exit 0
         for command in 'REPLICAOF NO ONE' 'CONFIG REWRITE'; do
-          said=$(valkey-cli ACL DRYRUN default $command)
+          said=$(valkey-cli -p $valkeyPort ACL DRYRUN default $command)
           [ "$said" = OK ] || { echo "$said" >&2; exit 1; }
         done
     # SENTINEL FAILOVER would skip a replica with priority 0, or one that has been disconnected for long.
@@ -369,16 +369,16 @@ recoverQuorum:
         trap 'systemctl start sentinel' EXIT
         systemctl stop sentinel
         systemctl start valkey
-        valkey-cli -e REPLICAOF NO ONE
-        valkey-cli -e CONFIG REWRITE
+        valkey-cli -e -p $valkeyPort REPLICAOF NO ONE
+        valkey-cli -e -p $valkeyPort CONFIG REWRITE
         [ -e quorum-lowered ] || awk '/^sentinel monitor lab / { print $6 }' sentinel.conf >quorum-lowered
-        sed -i -E -e "1i sentinel monitor lab $address 6379 1" -e '/^sentinel (monitor|known-\S+) lab /d' sentinel.conf
+        sed -i -E -e "1i sentinel monitor lab $address $valkeyPort 1" -e '/^sentinel (monitor|known-\S+) lab /d' sentinel.conf
     - title: Take writes without replicas, until new ones have joined
       run: |
-        needed=$(valkey-cli -e CONFIG GET min-replicas-to-write | sed -n 2p)
+        needed=$(valkey-cli -e -p $valkeyPort CONFIG GET min-replicas-to-write | sed -n 2p)
         [[ $needed == 0 || -e /etc/valkey/min-replicas-lowered ]] || echo "$needed" >/etc/valkey/min-replicas-lowered
-        valkey-cli -e CONFIG SET min-replicas-to-write 0
-        valkey-cli -e CONFIG REWRITE
+        valkey-cli -e -p $valkeyPort CONFIG SET min-replicas-to-write 0
+        valkey-cli -e -p $valkeyPort CONFIG REWRITE
 
 data:
   accepts: [archives, several-files, add]

@@ -5,6 +5,7 @@ import { getActionEffect, type FileStep, type RecipeFile } from './recipe-file.t
 import { listOperationSteps, lifecyclePhases, type RecipeScript } from './recipe-scripts.ts';
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { variablesByScriptKind } from './variables.ts';
+import { buildPortVariables } from '../port-variables.ts';
 
 /**
  * Maps a life-cycle phase to the phase that always runs before it in the same run, and whose saved values it gets.
@@ -52,6 +53,7 @@ export function listScriptVariables(
   return {
     availableVariables: [
       ...variablesByScriptKind[kind],
+      ...(kind === 'step' || kind === 'move' ? Object.keys(buildPortVariables(recipe)) : []),
       ...settings.map(({ key }) => key),
       ...savedVariables,
       ...(getsForce ? ['force'] : []),

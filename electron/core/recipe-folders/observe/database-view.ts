@@ -48,6 +48,7 @@ export function buildFolderDatabaseView(
   let view = buildViewOfReplicas(file, database, nodeResults);
   if (database.kind === 'majority') view = withQuorumSize(view, statuses);
   const writableServers = listWritableServers(view, database, statuses);
+  view = withClientPort(view, [...writableServers, ...statuses]);
   if (database.promotedBy !== null) view = withSuccessorsNeeded(view, statuses);
   view = withOutage(view, writableServers);
   if (database.kind !== 'primary') return view;
@@ -76,6 +77,14 @@ function buildViewOfReplicas(
     ...(failoverManager?.choosesNewest === true ? { promotesInSync: true } : {}),
     replicas: nodeResults.map((result) => buildReplica(database, result, nodeResults)),
   });
+}
+
+/** Replaces the declared port for clients by that of the first server which reports one. */
+function withClientPort(view: DatabaseView, statuses: readonly NodeStatus[]): DatabaseView {
+  const { ports } = view;
+  const port = statuses.find((status) => status.port !== undefined)?.port;
+  if (ports === undefined || port === undefined) return view;
+  return { ...view, ports: { ...ports, clients: port, peers: ports.peers === ports.clients ? port : ports.peers } };
 }
 
 /** Adds the quorum size, which status lines and the view both call `needed`, if any server reports it. */

@@ -190,7 +190,7 @@ export function planDeclaredSteps(
   const { id, steps } = action;
   // A promotion is planned as a switchover: it may have stopped the writes, so a cancellation waits for its end.
   const isPromotion = getActionEffect(file, action).startsWith('promotes');
-  return new FileStepPlanner(request).plan({
+  return new FileStepPlanner(file, request).plan({
     idPrefix: id,
     steps,
     nodes: [node],

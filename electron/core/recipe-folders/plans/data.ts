@@ -15,7 +15,7 @@ export function buildFolderRecipeData(
   // first working member as their node.
   const switchOver = (lab: LabContext) => {
     const members = getStepMembers(file, lab.view);
-    return new FileStepPlanner(lab).plan({
+    return new FileStepPlanner(file, lab).plan({
       idPrefix: 'data',
       steps: switchSteps,
       nodes: members.usableNodes.slice(0, 1),

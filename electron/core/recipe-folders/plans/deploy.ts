@@ -171,7 +171,7 @@ class NodeSetupPlanner {
     private readonly file: RecipeFile,
     private readonly lab: LabContext,
   ) {
-    this.#stepPlanner = new FileStepPlanner(lab);
+    this.#stepPlanner = new FileStepPlanner(file, lab);
   }
 
   planStart(nodes: readonly string[]): StepOf<'nodes'> {
@@ -237,7 +237,13 @@ class NodeSetupPlanner {
    */
   planJoinChecks(node: string, members: StepMembers): readonly Step[] {
     const steps = this.file.join.filter(({ check: isCheck }) => isCheck);
-    return new FileStepPlanner(this.lab).plan({ idPrefix: 'check', steps, nodes: [node], members, isNodeDown: true });
+    return new FileStepPlanner(this.file, this.lab).plan({
+      idPrefix: 'check',
+      steps,
+      nodes: [node],
+      members,
+      isNodeDown: true,
+    });
   }
 
   /** Gives the first step of a join the undo of the whole join. Every failure of that undo is reported to the user. */
@@ -265,7 +271,7 @@ class NodeSetupPlanner {
    * node is removed, and `forget` runs on the remaining nodes afterwards.
    */
   listUndoCommands(id: 'leave' | 'forget', node: string, members: StepMembers): readonly NodeCommand[] {
-    const steps = new FileStepPlanner(this.lab).plan({
+    const steps = new FileStepPlanner(this.file, this.lab).plan({
       idPrefix: id,
       steps: this.file[id],
       nodes: [node],

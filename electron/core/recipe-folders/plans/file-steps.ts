@@ -4,11 +4,12 @@ import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { LabContext } from '../../recipes/lab.ts';
 import { isSecret } from '../../../lib/secrets/is-secret.ts';
 import type { NodeCommand, StepOf, CommandArgument } from '../../steps/step.ts';
-import type { FileStep } from '../format/recipe-file.ts';
+import type { FileStep, RecipeFile } from '../format/recipe-file.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { getFolderNodeAddress, mentionsVariable } from '../run-script.ts';
 import { buildStepVariables, type StepMembers } from './members.ts';
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
+import { buildPortVariables } from '../port-variables.ts';
 
 /**
  * One list of steps from a `recipe.yaml` (such as `join`, or those of an action), and the nodes for which it is to be
@@ -57,14 +58,17 @@ export class FileStepPlanner {
   /** For each saved variable, a function that returns the name under which its value for a given node is captured. */
   #captureNameGetters = new Map<string, (node: string) => string>();
 
-  constructor(private readonly lab: Pick<LabContext, 'request' | 'subnets'>) {}
+  constructor(
+    private readonly file: RecipeFile,
+    private readonly lab: Pick<LabContext, 'request' | 'subnets' | 'view'>,
+  ) {}
 
   /**
    * Returns a copy of this planner. Steps planned with the copy get the variables saved so far, but the variables that
    * they save stay unknown to this planner.
    */
   fork(): FileStepPlanner {
-    const branch = new FileStepPlanner(this.lab);
+    const branch = new FileStepPlanner(this.file, this.lab);
     branch.#captureNameGetters = new Map(this.#captureNameGetters);
     return branch;
   }
@@ -156,6 +160,7 @@ export class FileStepPlanner {
     const leaderCaptures = Object.entries(request.isLeaderCapturedAtRunTime === true ? leaderCaptureNames : {});
     const values: readonly (readonly [string, CommandArgument])[] = [
       ...Object.entries(buildStepVariables(request.members, this.lab)),
+      ...Object.entries(buildPortVariables(this.file, this.lab.view?.databases)),
       ...leaderCaptures.map(([name, captured]) => [name, { captured }] as const),
       ...Object.entries(request.settings ?? {}).map(([name, value]) => [name, String(value)] as const),
       ...[...this.#captureNameGetters].map(

@@ -278,3 +278,15 @@ it('tells the user to stop the clients before an old primary rejoins without `ho
     /^Stop all clients first.*holdWrites/,
   );
 });
+
+it.each([
+  ['', 'env myStorePort=7001 '],
+  ['settings: { myStorePort: { title: Port, type: integer, default: 5, min: 1, max: 9 } }', ''],
+])('gives steps the port that the leader reports, unless a setting has that name: %s', async (settings, variable) => {
+  const file = parseTestRecipeFile(`${settings}
+bootstrap: [{ title: Found, run: found }]
+join: [{ title: Join, run: 'join $myStorePort' }]
+databases: { my-store: { kind: majority, status: raft, ports: 6000 } }`);
+  const { add } = await labOf(file, (_, n) => ({ ...buildRaftStatus(n, 1), port: 7000 + n }));
+  expect(lines(add(), 'join:node-4:1')).toEqual([`node-4$ ${variable}run-script`]);
+});

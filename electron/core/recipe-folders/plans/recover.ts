@@ -26,7 +26,7 @@ export function buildFolderRecoveryAction(file: RecipeFile, { steps, log: logSpe
         : new FolderReplicaComparer(file, request),
     planSteps: (request) => {
       const nodes = [request.node];
-      return new FileStepPlanner(request).plan({
+      return new FileStepPlanner(file, request).plan({
         idPrefix: 'recover',
         steps,
         nodes,

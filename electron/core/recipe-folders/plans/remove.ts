@@ -123,7 +123,7 @@ class LeavePlanner {
     private readonly lab: Omit<MemberRemoval, 'node'>,
     private readonly nodes: readonly string[],
   ) {
-    this.#stepPlanner = new FileStepPlanner(lab);
+    this.#stepPlanner = new FileStepPlanner(file, lab);
     this.#view = requireView(lab);
   }
 

@@ -58,7 +58,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
         comparer: new FolderReplicaComparer(file, request),
         consent: getActionConsent(upgradeId, request),
       };
-      const recipeSteps = new FileStepPlanner(request).plan({
+      const recipeSteps = new FileStepPlanner(file, request).plan({
         idPrefix: 'upgrade',
         steps: upgrade.steps,
         nodes: [node],

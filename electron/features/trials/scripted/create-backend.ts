@@ -9,6 +9,7 @@ import { buildMemberVariables, folderLabNetwork, buildScriptArgv } from '../../.
 import { executeSteps } from '../../../core/steps/execute.ts';
 import { ExecutionRecord } from '../../../core/steps/execution-record.ts';
 import { withFailedStep, type RecipeTestBackend, type ScriptCall } from './backend.ts';
+import { buildPortVariables } from '../../../core/recipe-folders/port-variables.ts';
 
 /**
  * Creates the backend with which a recipe test runs the recipe's scripts on real engines.
@@ -46,7 +47,7 @@ export function createRecipeTestBackend(
  * the kind of script (`variableScope`):
  * - `node`, e.g. a status script, gets none.
  * - `client`, a script of a test client, gets `$members` and `$addresses`.
- * - `step` also gets `$leader` and `$leaderAddress`.
+ * - `step` also gets `$leader`, `$leaderAddress` and the ports.
  *
  * The scripts of a built-in recipe always get `$node`, `$address` and the members.
  */
@@ -71,7 +72,12 @@ function getScriptVariables(
   const memberVariables = buildVariablesOfMembers(allNodes);
   return variableScope === 'client'
     ? memberVariables
-    : { ...memberVariables, leader: leader ?? '', leaderAddress: getAddress(leader) };
+    : {
+        ...memberVariables,
+        ...buildPortVariables(file, view.databases),
+        leader: leader ?? '',
+        leaderAddress: getAddress(leader),
+      };
 }
 
 /**

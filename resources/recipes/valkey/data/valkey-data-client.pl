@@ -36,7 +36,10 @@ sub output_of {
   return $output;
 }
 
-sub live { output_of('valkey-cli', '-e', @_) }
+# The last line counts, as it does for the server.
+sub port_of { (read_file("/etc/valkey/$_[0].conf") =~ /^\s*port\s+(\d+)/mg)[-1] // $_[1] }
+
+sub live { output_of('valkey-cli', '-e', '-p', port_of('valkey', 6379), @_) }
 
 sub without_password {
   delete local $ENV{REDISCLI_AUTH};

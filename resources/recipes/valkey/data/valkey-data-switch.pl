@@ -85,7 +85,7 @@ sub unfinished_work {
 }
 
 # A Sentinel only has a password if the user has set one, and otherwise goes on after the failed AUTH.
-sub on_sentinel { live('-t', 2, '-p', 26379, '-h', @_) }
+sub on_sentinel { live('-t', 2, '-p', port_of('sentinel', 26379), '-h', @_) }
 sub sentinel    { on_sentinel(shift, 'SENTINEL', @_) }
 
 # If this node dies, the rollback on the new primary must find a Sentinel's earlier value. A Sentinel has no keys, so the name of a
