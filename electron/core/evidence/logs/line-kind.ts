@@ -27,6 +27,8 @@ const failurePattern =
 /** Matches a report that nothing has failed, e.g. `0 failed` or `error=<nil>`. */
 const noFailurePattern =
   /\b(?:0|no|without) (?:errors?|fail\w+)|\b(?:err(?:or)?|fail\w*)"?[=:] ?"?(?:0\b|<nil>|null|none|false|")/gi;
+/** Matches the line of a stack trace that names the exception, e.g. `FileNotFoundError: …` in Python or Java. */
+const exceptionPattern = /\b[A-Z]\w+(?:Error|Exception): /;
 const fatalPattern = /\b(?:fatal|panic|emer|crit(?:ical)?|abort(?:ed|ing)?|exiting)\b/i;
 const reasonPattern =
   /permi(?:ssion|tted)|denied|no such|no space|read-only|not found|not exist|invalid|corrupt|mismatch|does not match|differ|expired|syntax|unrecogni[sz]ed|unknown|exceed|too many|in use|checksum|removed|missing|authentication|certificate/i;
@@ -55,7 +57,7 @@ export interface LineTraits {
 export function getLineTraits({ text, level, untimed }: LogLine): LineTraits {
   const words = simplifyJsonLine(text).replaceAll(noFailurePattern, '');
   const ownLevel = untimed === true ? 'info' : level;
-  const hasFailureWord = failurePattern.test(words);
+  const hasFailureWord = failurePattern.test(words) || exceptionPattern.test(words);
   const isFailure = ownLevel === 'error' || hasFailureWord;
   const isNotable = isFailure || ownLevel === 'warning';
   const [hasReason, isAboutNetwork] = [reasonPattern.test(words), networkPattern.test(words)];
