@@ -21,7 +21,7 @@ const usualTimes = { start: 20_000, sample: 60_000 };
 const labOf = (kind: string) => `bench-watch-${kind}`;
 
 /**
- * Measures how much more CPU observing an idle lab costs than with the version in `QUORATE_BENCH_OTHER`. Returns no
+ * Compares the CPU use of an idle, observed lab with that under the version in `QUORATE_BENCH_OTHER`. Returns no
  * results if that variable is unset.
  */
 export async function benchWatching(): Promise<Result[]> {
@@ -37,11 +37,11 @@ export async function benchWatching(): Promise<Result[]> {
     return kinds.map((kind, index) => {
       const [now = Number.NaN, before = Number.NaN] = [ours[index], theirs[index]];
       return limit({
-        name: `watching ${kind}, beyond the other version`,
-        unit: '% of a core',
+        name: `watching ${kind}, against the other version`,
+        unit: 'times',
         judged: 'median',
-        bar: 1,
-        samples: [now - before],
+        bar: 1.1,
+        samples: [now / before],
         where: [`nodes and backend use ${now.toFixed(1)} % of a core, with the other version ${before.toFixed(1)} %`],
       });
     });

@@ -30,6 +30,7 @@ import { benchDisks } from './bench-disks.ts';
 import { benchProve } from './bench-prove.ts';
 import { benchTenfold } from './bench-tenfold.ts';
 import type { Result } from './measure.ts';
+import { benchLogMemory } from './bench-log-memory.ts';
 
 /** Parts that share their set-up. `run` gets the names of all parts that were chosen. */
 export interface Parts {
@@ -71,5 +72,6 @@ export const allParts: readonly Parts[] = [
   { names: ['machines'], run: benchMachines },
   { names: ['deploy-hosts', 'hosts'], run: benchHosts },
   { names: ['sizes', 'observing'], run: benchSizes },
+  { names: ['log-memory'], run: benchLogMemory },
   { names: ['watching'], run: benchWatching },
 ];
