@@ -44,6 +44,6 @@ it('shows an error at once if it has another cause, or the problem was over', ()
 
 it('masks secrets wherever the error stands, and leaves out control characters', () => {
   const error = `bad "host=a password=hunter2"\n\u001b[2Jtoken ${'a1B2'.repeat(12)}`;
-  const masked = 'bad "host=a password=$PASSWORD" [2Jtoken ••••';
+  const masked = 'bad "host=a password=$PASSWORD" [2Jtoken $TOKEN';
   expect(new QuoteStabiliser().stabilise(refusing(error, 0), 0)).toEqual(refusing(masked, 0));
 });

@@ -3,8 +3,7 @@ import type { Replica } from '../../../shared/model/replica.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import { tokenPattern } from '../../lib/secrets/is-secret.ts';
-import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
+import { maskSecrets } from '../../lib/secrets/mask-secrets.ts';
 
 /**
  * How long a quoted error is shown before a newer one may replace it. The time is longer if the newer error only
@@ -137,9 +136,8 @@ const normaliseWording = (text: string): string =>
 
 /** Reduces an error to one line without secrets or terminal control characters. */
 function sanitise(text: string): string {
-  const masked = maskPasswords(
-    text.replace(/-----BEGIN [A-Z ]*PRIVATE KEY-----.*/s, '••••').replaceAll(tokenPattern, '••••'),
-  );
-  const line = masked.replaceAll(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ').trim();
+  const line = maskSecrets(text)
+    .replaceAll(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ')
+    .trim();
   return line.length > maxQuoteLength ? `${line.slice(0, maxQuoteLength)}…` : line;
 }
