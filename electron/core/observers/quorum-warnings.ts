@@ -75,8 +75,9 @@ function describeVoterRepair(node: string, { replicas }: DatabaseView): string |
   if (isNodeStopped) return `Start ${node}`;
   if (!replica.answers) return `Restart ${node}`;
   const isNodeOrLinkCut = replica.cut === true || replica.cutFrom !== undefined;
+  if (isNodeOrLinkCut) return `Reconnect ${node} to the others`;
   // Some servers report the `peers` that they are connected to. If such a server responds and still does not vote, it
   // is taken to reach too few of them, even without a cut that Quorate knows of.
   const reportsConnections = replica.peers !== undefined;
-  return isNodeOrLinkCut || reportsConnections ? `Reconnect ${node} to the others` : null;
+  return reportsConnections ? `Find out why ${node} does not reach the others` : null;
 }
