@@ -181,8 +181,13 @@ function toUserCommands(
 ): readonly string[] {
   const toRemedies = (node: string): readonly Remedy[] => {
     if ('run' in step) {
-      const address = nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
-      const script = substituteVariables(step.run.trim(), { ...roles.scriptVariables, node, address });
+      const addresses = nodes.find(({ name }) => name === node)?.addresses ?? [];
+      const script = substituteVariables(step.run.trim(), {
+        ...Object.fromEntries(addresses.map((one) => [`${one.network.slice(labName.length + 1)}Address`, one.address])),
+        ...roles.scriptVariables,
+        node,
+        address: addresses[0]?.address ?? '',
+      });
       const command =
         step.user == null ? script : formatShellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
       return [{ do: 'type', node, command }];

@@ -112,7 +112,8 @@ export type ExpectedVerdict = number | 'followers' | 'no-writes' | 'split';
 /**
  * One step of a challenge's model repair: what an operator would type in a node, and why. In both texts, `$leader`,
  * `$follower` and `$other` become the names of these nodes, and `$leaderAddress` and so on their addresses. In the
- * command, `$node` and `$address` stand for the node on which it runs.
+ * command, `$node` and `$address` stand for the node on which it runs, and e.g. `$underlayAddress` for its address on
+ * the network with that role.
  */
 export interface SolutionStep {
   readonly on: NodeSelector;

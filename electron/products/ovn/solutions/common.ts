@@ -29,8 +29,8 @@ export const buildChassisSolutions = (protocol: 'tcp' | 'ssl'): Solutions => ({
   'wrong-encap-ip': [
     {
       on: 'follower',
-      why: 'ovn-controller publishes ovn-encap-ip in the Southbound, and the other chassis send their tunnels there. It has to be an address at which they reach $follower.',
-      run: 'ovs-vsctl set open . external_ids:ovn-encap-ip=$address',
+      why: 'ovn-controller publishes ovn-encap-ip in the Southbound, and the other chassis send their tunnels there. It has to be the address of $follower on the underlay network.',
+      run: 'ovs-vsctl set open . external_ids:ovn-encap-ip=$underlayAddress',
     },
   ],
   'wrong-remote': [
