@@ -8,3 +8,10 @@ test('the exception at the end of a stack trace weighs more than the line that a
   const exception = getLineTraits({ ...line, untimed: true, text: "FileNotFoundError: No such file: 'a.conf'" });
   expect(exception.weight).toBeGreaterThan(announcement.weight);
 });
+
+test.each([
+  ['Setting last-failure-db and fail-count-db', false],
+  ['The reply was -ERR unknown command', true],
+])('a word for a failure only counts outside a name: %s', (text, isFailure) => {
+  expect(getLineTraits({ ...line, level: 'info', text })).toMatchObject({ isFailure });
+});

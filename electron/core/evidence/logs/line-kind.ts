@@ -22,8 +22,9 @@ export const getLineKind = (text: string): string =>
     .replaceAll(/\s+/g, ' ')
     .slice(0, maxKindLength);
 
+/** Matches a word for a failure, unless it is a part of a name such as `fail-count`. */
 const failurePattern =
-  /\b(?:fail(?:s|ed|ing|ure)?|err(?:or)?|cannot|can't|could ?n[o']t|unable|denied|refus(?:ed|ing)|reject(?:ed|ing)|invalid|fatal|panic|corrupt(?:ed)?|timed out|not permitted)\b/i;
+  /(?<!\w-)\b(?:fail(?:s|ed|ing|ure)?|err(?:or)?|cannot|can't|could ?n[o']t|unable|denied|refus(?:ed|ing)|reject(?:ed|ing)|invalid|fatal|panic|corrupt(?:ed)?|timed out|not permitted)\b(?!-\w)/i;
 /** Matches a report that nothing has failed, e.g. `0 failed` or `error=<nil>`. */
 const noFailurePattern =
   /\b(?:0|no|without) (?:errors?|fail\w+)|\b(?:err(?:or)?|fail\w*)"?[=:] ?"?(?:0\b|<nil>|null|none|false|")/gi;
