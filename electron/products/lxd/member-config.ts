@@ -6,13 +6,14 @@ import { tryParseJson } from '../../lib/state/state-file.ts';
 import type { NodeCommand, Operator, StepOf } from '../../core/steps/step.ts';
 import { lxdClientCommand } from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
+import { getMemberName } from './members.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 
 /**
- * The response to `GET /1.0/cluster`: the responding member's name, and the settings that each member has its own value
- * for, e.g. `{ entity: 'network', name: 'uplink', key: 'parent' }`.
+ * The response to `GET /1.0/cluster`: the settings that each member has its own value for, e.g.
+ * `{ entity: 'network', name: 'uplink', key: 'parent' }`. Its `server_name` is outdated after a rename in LXD 5.0.
  */
 const clusterSchema = v.object({
-  server_name: v.string(),
   member_config: v.nullable(v.array(v.object({ entity: v.string(), name: v.string(), key: v.string() }))),
 });
 const configSchema = v.object({ config: v.record(v.string(), v.unknown()) });
@@ -29,10 +30,15 @@ const wildcardAddressPattern = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
  * settings of networks such as `parent`. The new member may reject a setting, e.g. for an interface that only the peer
  * has. Such a setting is skipped, and named in the step's result.
  */
-export function memberConfigStep(dialect: LxdDialect, peer: string, node: string): StepOf<'procedure'> {
+export function memberConfigStep(
+  dialect: LxdDialect,
+  view: LabView | null,
+  peer: string,
+  node: string,
+): StepOf<'procedure'> {
   return procedureStep(`config:${node}`, `Give ${node} the member-specific settings of ${peer}`, async (operator) => {
     const results: string[] = [];
-    for (const { settingName, clientArgs } of await listChanges(createQuery(dialect, operator), peer, node)) {
+    for (const { settingName, clientArgs } of await listChanges(createQuery(dialect, operator), view, peer, node)) {
       const { exitCode, stderr } = await operator.attempt(
         lxdClientCommand(dialect, node, ...clientArgs, '--target', node),
       );
@@ -61,11 +67,16 @@ interface SettingChange {
 }
 
 /** Lists the settings to copy from `peer` to `node`: first the server's listen addresses, then those of networks. */
-async function listChanges(query: ApiQuery, peer: string, node: string): Promise<readonly SettingChange[]> {
+async function listChanges(
+  query: ApiQuery,
+  view: LabView | null,
+  peer: string,
+  node: string,
+): Promise<readonly SettingChange[]> {
   const cluster = await query(peer, '/1.0/cluster', clusterSchema);
   // With `?target=MEMBER`, the API includes that member's own settings of the object at `path`.
   const listMissingSettings = async (path: string) => {
-    const onPeer = await query(peer, `${path}?target=${encodeURIComponent(cluster.server_name)}`, configSchema);
+    const onPeer = await query(peer, `${path}?target=${encodeURIComponent(getMemberName(view, peer))}`, configSchema);
     const onNode = await query(node, `${path}?target=${node}`, configSchema);
     return listSetOnlyOnPeer(onPeer.config, onNode.config);
   };

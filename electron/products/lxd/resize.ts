@@ -88,7 +88,7 @@ export function planLxdMemberAddition(
           ),
         ]),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
-    memberConfigStep(dialect, peer, node),
+    memberConfigStep(dialect, lab.view, peer, node),
   ];
 }
 

@@ -77,7 +77,9 @@ join:
         [[ $url != *"//$address:"* ]] || continue
         name=${name# } host=${url#*//}
         ! grep -q "^$id,.*true$" <<<"$list" || refuse "etcd already has the learner ${name:-$id}. Promote or remove it first."
-        curl -skm 5 -o /dev/null "${url# }/version" || refuse "etcd adds no member while ${name:-$host} does not respond. Start or remove it first."
+        # With these exit codes, the member has responded, but wants the certificate of a peer.
+        curl -skm 5 -o /dev/null "${url# }/version" || [[ $? =~ ^(35|55|56|16)$ && $url == *https:* ]] ||
+          refuse "etcd adds no member while ${name:-$host} does not respond. Start or remove it first."
       done <<<"$list"
   - title: Read the settings
     on: leader
