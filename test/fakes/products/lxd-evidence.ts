@@ -24,6 +24,7 @@ export function buildLxdEvidence(
     clusterCertificateFingerprint: 'c',
     diskProblem: null,
     loggedErrors: [],
+    exitLine: null,
     addressError: null,
     listeners: null,
     clientAddress: null,

@@ -15,6 +15,7 @@ import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
 import { findDqliteDiskProblem } from './member-files.ts';
 import { listNodesWithAcceptedCertificates } from './evidence.ts';
 import { detectRollingUpgrade } from './rolling-upgrade.ts';
+import { findRepeatedExitLine } from './log-errors.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];
 const nodeAt = (address: string) => `node-${Number(/\.\d*(\d):8443$/.exec(address)?.[1])}`;
@@ -214,6 +215,18 @@ describe('a cause', () => {
     });
     expect(remediesOf(gone(true), 'node-2')).toEqual([{ do: 'restart', nodes: ['node-2'] }]);
     expect(remediesOf(gone(false), 'node-2')).toBeUndefined();
+  });
+
+  test('is quoted from a daemon that keeps exiting before it logs', () => {
+    const line = { ...buildLxdErrorLine(3, 'exec: lxd: not found'), untimed: true as const };
+    const after = (...lines: Parameters<typeof findRepeatedExitLine>[0]) =>
+      look({
+        database: dqlite(['up', 'up', 'silent']),
+        evidence: buildLxdEvidence({ 3: { isServing: false, exitLine: findRepeatedExitLine(lines) } }),
+      }).impairments.get('node-3');
+    expect(after(line, line, line)).toMatchObject({ isCauseUnknown: true, quote: { text: line.text } });
+    expect(after(line)).toBeUndefined();
+    expect(after(line, line, line, buildLxdErrorLine(3, 'level=info msg="Starting"'))).toBeUndefined();
   });
 
   test('is quoted from the log of a daemon that fails at each start, but not after a single failure', () => {

@@ -40,3 +40,13 @@ export function findCrashLoopError(errors: readonly LogLine[], now: Millis): Log
   const hasFailedTwice = previousFailure !== undefined;
   return hasFailedTwice ? (newestFailure ?? null) : null;
 }
+
+/**
+ * Returns the last line of a log that ends in repetitions of a line without a timestamp, or null. A daemon that exits
+ * before it has set up its logging leaves such lines, e.g. because of a missing library or an unknown option.
+ */
+export function findRepeatedExitLine(lines: readonly LogLine[]): LogLine | null {
+  const untimedEnd = lines.slice(lines.findLastIndex(({ untimed }) => untimed !== true) + 1);
+  const lastLine = untimedEnd.findLast(({ text }) => text.startsWith('Error: ')) ?? untimedEnd.at(-1) ?? null;
+  return untimedEnd.filter(({ text }) => text === lastLine?.text).length >= 3 ? lastLine : null;
+}

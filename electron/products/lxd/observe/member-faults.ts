@@ -188,9 +188,9 @@ function detectCertificateFault(
  */
 function detectCrashLoop(
   facts: MemberFaultFacts,
-  { node, loggedErrors, isServing }: MemberEvidence,
+  { node, loggedErrors, exitLine, isServing }: MemberEvidence,
 ): MemberFault | null {
-  const crashError = isServing ? null : findCrashLoopError(loggedErrors, facts.evidence.now);
+  const crashError = isServing ? null : (findCrashLoopError(loggedErrors, facts.evidence.now) ?? exitLine);
   if (crashError === null) return null;
   return {
     cause: crashError.text.includes('version is behind') ? 'blocked' : 'damaged',

@@ -7,10 +7,11 @@ import { readNodeFolder, type NodeFolder } from '../../../engines/nodes/read-fol
 import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../core/observers/polled-source.ts';
 import { readLastLogLines } from '../../../core/recipes/causes.ts';
-import { selectRecentErrors } from './log-errors.ts';
+import { findRepeatedExitLine, selectRecentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 import { readRunningPrograms, type Listener } from '../../../core/observers/running-programs.ts';
 import { tryRead } from '../../../core/recipes/losses.ts';
+import { readRunitWantedState } from '../../../core/observers/runit-state.ts';
 
 const pollIntervalMs = 5000;
 const troubledPollIntervalMs = 2000;
@@ -51,6 +52,8 @@ export interface MemberFileFacts {
   readonly diskProblem: DiskProblem | null;
   /** The recent errors in the daemon's log, the newest first. Only read while the lab is troubled. */
   readonly loggedErrors: readonly LogLine[];
+  /** What the daemon prints each time that its supervisor starts it in vain. Only read while the lab is troubled. */
+  readonly exitLine: LogLine | null;
   /** The kernel's error if the node does not have its cluster address. Only tested while the lab is troubled. */
   readonly addressError: string | null;
   /** The node's listening TCP sockets, or null if they could not be read. */
@@ -127,6 +130,7 @@ export class MemberFiles extends PolledSource {
         clusterCertificateFingerprint: clusterCertificate?.fingerprint ?? null,
         diskProblem: folder === null ? null : findDqliteDiskProblem(folder),
         loggedErrors: selectRecentErrors(logLines ?? [], now()),
+        exitLine: await this.#findExitLine(logLines ?? []),
         addressError,
         listeners: running?.listeners ?? null,
       };
@@ -145,6 +149,15 @@ export class MemberFiles extends PolledSource {
   protected getPollIntervalMs(): number {
     if (this.isAwaitingLog || this.#needsRepoll) return 0;
     return this.#isTroubled ? troubledPollIntervalMs : pollIntervalMs;
+  }
+
+  async #findExitLine(logLines: readonly LogLine[]): Promise<LogLine | null> {
+    const { sockets, sources } = this.options;
+    const line = findRepeatedExitLine(logLines);
+    if (line === null) return null;
+    // The line has no time, so only the supervisor can tell that the starts go on.
+    const wantedState = await readRunitWantedState(sockets, sources.serviceName, readTimeoutMs * sockets.timeoutFactor);
+    return wantedState === 'u' ? line : null;
   }
 
   #readDatabaseFolder(): Promise<NodeFolder | null> {
