@@ -12,6 +12,7 @@ import {
   type OvnLayout,
 } from '../troubles/layout.ts';
 import { activeBackupVerdictTroubles } from './verdict-troubles.ts';
+import { activeBackupVariants } from './variants.ts';
 
 /**
  * The paths of OVN in the nodes of the active-backup recipe, and the commands that stop and start the Northbound
@@ -167,4 +168,5 @@ export const activeBackupTroubles: RecipeTroubles = {
     ...backupTroubles,
     ...activeBackupVerdictTroubles,
   ],
+  variants: activeBackupVariants,
 };

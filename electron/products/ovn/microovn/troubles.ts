@@ -4,6 +4,7 @@ import { daemonTroubles } from '../troubles/daemons.ts';
 import { expiredCertificateOptions, replaceCertificateScript, type OvnLayout } from '../troubles/layout.ts';
 import { ovsdbRaftTroubles } from '../troubles/raft.ts';
 import { getDatabaseFile, microovnCommonFolder } from './commands.ts';
+import { microovnVariants } from './variants.ts';
 
 /**
  * The troubles of MicroOVN, for `quorate recipe test`. The keys of a trouble are:
@@ -205,4 +206,5 @@ export const microovnTroubles: RecipeTroubles = {
     ...snapTroubles,
     fileLost,
   ],
+  variants: microovnVariants,
 };

@@ -10,6 +10,7 @@ import {
 } from '../troubles/layout.ts';
 import { ovsdbRaftTroubles } from '../troubles/raft.ts';
 import { ovnRaftLinkTroubles } from './link-troubles.ts';
+import { ovnRaftVariants } from './variants.ts';
 
 /** The paths of OVN in the nodes of the Raft recipe, and the commands that stop and start the Northbound server. */
 export const ovnRaftLayout: OvnLayout = {
@@ -112,4 +113,5 @@ export const ovnRaftTroubles: RecipeTroubles = {
     ...recipeSpecificTroubles,
     ...ovnRaftLinkTroubles,
   ],
+  variants: ovnRaftVariants,
 };

@@ -43,13 +43,17 @@ for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\$
 /**
  * The client scripts for the active-backup recipe. Nothing directs clients to the active server there, so they try each
  * server, their own node's first.
+ * @param remotes the remotes of the databases on the node with the address `$server`
  */
-export function activeBackupClient(runFolder: string): ClientScripts {
+export function activeBackupClient(
+  runFolder: string,
+  remotes = { nb: 'tcp:$server:6641', sb: 'tcp:$server:6642' },
+): ClientScripts {
   // Wraps a script in a loop that finds the active server by a test transaction, which inserts a row and then aborts. A
   // backup refuses the insert, so only the active server responds with `aborted`.
   const runOnActiveServer = (script: string) => `for server in $address \${addresses/$address/}; do
-  export OVN_NB_DB=tcp:$server:6641 OVN_SB_DB=tcp:$server:6642
-  ovsdb-client --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
+  export OVN_NB_DB=${remotes.nb} OVN_SB_DB=${remotes.sb}
+  ovsdb-client $(ovn-tls) --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
   ${script}
   exit
 done

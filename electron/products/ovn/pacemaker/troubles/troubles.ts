@@ -11,6 +11,7 @@ import { pacemakerFencingTroubles } from './fencing.ts';
 import { pacemakerNetworkTroubles } from './network.ts';
 import { pacemakerQuorumTroubles, pacemakerPromotionTroubles } from './margins.ts';
 import { databaseClone, buildConfigurationStep, databaseResource, waitUntilIdleScript } from './scripts.ts';
+import { pacemakerVariants } from './variants.ts';
 
 /**
  * Declares a trouble that an administrator causes with a command on the promoted node. Nodes are named by role:
@@ -262,4 +263,5 @@ export const pacemakerTroubles: RecipeTroubles = {
     ...pacemakerNetworkTroubles,
     ...pacemakerFencingTroubles,
   ],
+  variants: pacemakerVariants,
 };

@@ -1,0 +1,44 @@
+import type { HealthyVariant } from '../../../core/recipes/troubles/trouble.ts';
+import { awaitChassisStep, editRemotesScript, retryScript } from '../troubles/variant-scripts.ts';
+
+/** Returns a command that adds a row with these columns to a database's table `Connection`. */
+const addListenerScript = (id: 'nb' | 'sb', target: string, columns: string) =>
+  `ovn-${id}ctl -- --id=@row create Connection 'target="${target}"' ${columns} -- add ${id.toUpperCase()}_Global . connections @row`;
+
+/** The healthy variants of the MicroOVN recipe. */
+export const microovnVariants: readonly HealthyVariant[] = [
+  {
+    name: 'restricted-listeners',
+    title: 'Chassis use a port with role-based access control, and monitoring has a read-only one',
+    stage: [
+      { on: 'leader', run: addListenerScript('sb', 'pssl:16642', 'role=ovn-controller') },
+      { on: 'leader', run: addListenerScript('nb', 'ptcp:16641', 'read_only=true') },
+      { on: 'all', run: editRemotesScript('s/:6642/:16642/g', 'ovn-remote') },
+      awaitChassisStep,
+    ],
+  },
+  {
+    name: 'central-moved',
+    title: 'The service central was moved to a fourth member',
+    nodes: 4,
+    stage: [
+      { on: 'all', run: 'systemctl is-active snap.microovn.ovn-northd || microovn enable central' },
+      awaitChassisStep,
+      { on: 'follower', run: 'microovn disable central' },
+      awaitChassisStep,
+    ],
+  },
+  {
+    name: 'own-authority',
+    title: "All certificates were issued again, by the operator's own authority",
+    stage: [
+      {
+        on: 'leader',
+        run: `openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj /CN=authority -addext keyUsage=keyCertSign -keyout /root/ca.key -out /root/ca.crt
+microovn certificates set-ca --cert /root/ca.crt --key /root/ca.key`,
+      },
+      { on: 'all', run: `snap restart microovn\n${retryScript('microovn cluster list')}` },
+      awaitChassisStep,
+    ],
+  },
+];

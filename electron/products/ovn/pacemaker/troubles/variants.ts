@@ -1,0 +1,45 @@
+import type { FaultStep, HealthyVariant } from '../../../../core/recipes/troubles/trouble.ts';
+import { awaitChassisStep, editRemotesScript, otherPortsExpression } from '../../troubles/variant-scripts.ts';
+import { buildConfigurationStep, databaseResource } from './scripts.ts';
+
+/** Returns the step that changes parameters of the databases' resource, for which Pacemaker restarts the servers. */
+const updateResourceStep = (parameters: string): FaultStep =>
+  buildConfigurationStep(`pcs resource update ${databaseResource} ${parameters}`);
+
+/** The healthy variants of the Pacemaker recipe. */
+export const pacemakerVariants: readonly HealthyVariant[] = [
+  {
+    name: 'extra-resources',
+    title: 'The cluster also has a group with an address, a clone, and a disabled resource',
+    stage: [
+      buildConfigurationStep(`pcs resource create AdminIP ocf:heartbeat:IPaddr2 "ip=\${address%.*}.120" cidr_netmask=24 --group admin
+pcs resource create Dashboard ocf:pacemaker:Dummy --group admin
+pcs constraint location admin prefers "$follower=50"
+pcs resource create Exporter ocf:pacemaker:Dummy clone
+pcs resource create Backup ocf:pacemaker:Dummy --disabled`),
+    ],
+  },
+  {
+    name: 'other-ports',
+    title: 'The promoted servers listen on 9641 and 9642',
+    stage: [
+      // The agent only writes its listener into the table Connection if that is empty.
+      {
+        on: 'leader',
+        run: 'for id in nb sb; do "ovn-${id}ctl" "--db=unix:/var/run/ovn/ovn${id}_db.sock" del-connection; done',
+      },
+      updateResourceStep('nb_master_port=9641 sb_master_port=9642'),
+      { on: 'all', run: `${editRemotesScript(otherPortsExpression)}\nsystemctl restart ovn-northd` },
+      awaitChassisStep,
+    ],
+  },
+  {
+    name: 'managed-northd',
+    title: 'Pacemaker has taken over northd, and only runs it beside the promoted servers',
+    stage: [
+      { on: 'all', run: 'systemctl disable --now ovn-northd' },
+      updateResourceStep('manage_northd=yes'),
+      awaitChassisStep,
+    ],
+  },
+];
