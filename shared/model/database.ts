@@ -1,4 +1,4 @@
-import type { NeededFollowers, RequiredService, FailoverPrediction } from './dependencies.ts';
+import type { NeededFollowers, RequiredService, RestrictedClient, FailoverPrediction } from './dependencies.ts';
 import type { Fencing } from './fencing.ts';
 import type { Replication } from './replication.ts';
 import type { Impairment, Replica } from './replica.ts';
@@ -89,6 +89,8 @@ export interface DatabaseView extends DatabaseInfo {
   readonly predictions?: readonly FailoverPrediction[];
   /** The programs without which writes to the database take no effect, such as northd. Missing if there are none. */
   readonly parts?: readonly RequiredService[];
+  /** The clients that a loss could cut off, even if the database survives it. Missing if there are none. */
+  readonly restrictedClients?: readonly RestrictedClient[];
   /** How many standbys have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
   /** The last test write to the present leader. Missing if there was none. */

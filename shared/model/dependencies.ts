@@ -15,6 +15,18 @@ export interface RequiredService {
   readonly initial?: true;
 }
 
+/** A client that is configured with only some servers of a database that elects its leader. */
+export interface RestrictedClient {
+  /** The client's program, e.g. `ovn-controller`. */
+  readonly name: string;
+  /** The node on which it runs. */
+  readonly node: string;
+  /** The nodes whose servers it knows. */
+  readonly servers: readonly string[];
+  /** Whether it only works while one of them is the leader. Otherwise any of them serves it. */
+  readonly needsLeader: boolean;
+}
+
 /** What the cluster's own failover manager predicts it would do after the loss of some nodes. */
 export interface FailoverPrediction {
   /** The nodes that are assumed to be lost; usually one. */
