@@ -2,9 +2,9 @@ import type { Observed } from './observed.ts';
 
 /**
  * The ids of the facts that code looks up. `placement`: why an entity is on its node. `server`: how a load balancer
- * sees a server.
+ * sees a server. `parameters`: the settings with which a manager runs an entity.
  */
-export type FactId = 'address' | 'database' | 'clone' | 'constraints' | 'placement' | 'server';
+export type FactId = 'address' | 'database' | 'clone' | 'constraints' | 'parameters' | 'placement' | 'server';
 
 /** A labelled detail about a member, or about an entity: an object of the product, such as an instance. */
 export interface EntityFact {
