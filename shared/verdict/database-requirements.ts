@@ -11,6 +11,7 @@ import type { DatabaseView } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
 import { unsatisfiable, type WriteRequirement } from './write-requirements.ts';
 import { plural } from '../text/sentences.ts';
+import { listRestrictedClientRequirements } from './client-requirements.ts';
 
 /**
  * Lists the requirements on a database's own replicas under which it stays writable, given that it has a leader or can
@@ -34,6 +35,7 @@ export function listDatabaseRequirements(database: DatabaseView, tally: Tally): 
       : promotionRequirements(database, tally)),
     ...listReachabilityRequirements(database, tally),
     ...predictionRequirements(database, tally),
+    ...listRestrictedClientRequirements(database, tally),
   ];
   return requirements.map((requirement) => ({ ...requirement, database: database.id }));
 }

@@ -187,9 +187,9 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     describeIgnoredQuorumLoss(cells) ||
     describeLinkFault(lab, 'link/cut') ||
     describeImpairedServers(cells) ||
-    // The failover manager predicts that a failover fails, the successor lacks writes or refuses clients, or a program
-    // that applies writes (such as northd) would be missing.
-    findReason('predicted', 'bad-successor', 'part') ||
+    // The failover manager predicts that a failover fails, the successor lacks writes or refuses clients, a program
+    // that applies writes (such as northd) would be missing, or a client would be cut off.
+    findReason('predicted', 'bad-successor', 'part', 'restricted-client') ||
     explainNoSuccessor() ||
     describeLeftoverServers(lab.databases) ||
     describeLimitingFault(lab, obstacles) ||

@@ -14,6 +14,7 @@ import { countFailuresToBreakQuorum, findLargestSurvivingGroup, type VoterGroup 
  * - `bad-successor`: the replica that takes over lacks writes, or refuses clients.
  * - `predicted`: the failover manager predicts that the failover fails.
  * - `part`: a program that applies writes is missing, such as northd.
+ * - `restricted-client`: a client knows none of the remaining servers that could serve it.
  * - `entry`: the node through which all clients connect is down.
  * - `unknown`: nothing has been observed yet.
  */
@@ -30,6 +31,7 @@ export type ObstacleCause =
   | 'bad-successor'
   | 'predicted'
   | 'part'
+  | 'restricted-client'
   | 'entry'
   | 'unknown';
 
@@ -40,7 +42,7 @@ export interface WriteObstacle {
   readonly why: string;
   /** Id of the database that it is about. */
   readonly database?: string;
-  /** Set if the outcome depends on which replica is elected or promoted, so writes may still work. */
+  /** Set if the outcome depends on which replica is elected or promoted, or on which client writes. */
   readonly isUncertain?: true;
 }
 

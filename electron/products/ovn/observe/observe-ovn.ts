@@ -23,7 +23,7 @@ import { buildUnformedWarning, addUnfinishedMembers } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
 import { adviseUpgradeBeforeConversion } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
-import { checkClientRemotes } from './remotes.ts';
+import { addRestrictedClients, checkClientRemotes, type RemotesFinding } from './remotes.ts';
 import { ClientRoutes } from './routes/client-routes.ts';
 import { splitRemotes } from './routes/endpoints.ts';
 
@@ -169,7 +169,7 @@ class OvnWatch implements ProductWatch {
       { networkState, databases, chassisNodes, members },
       findQuote,
     );
-    const fewRemotesWarnings = this.#faultDelays.runRound((isDue) =>
+    const remotesFindings = this.#faultDelays.runRound((isDue) =>
       databases.flatMap((one) => this.#checkRemotes(one, isDue)),
     );
     // A node whose client fails already has a warning with that error, so it gets no warning about too few remotes.
@@ -187,7 +187,7 @@ class OvnWatch implements ProductWatch {
         ? this.#listRunningServices(node, databases, nodesWithChassis)
         : getListedServices(members, node);
     return {
-      databases,
+      databases: databases.map((database) => addRestrictedClients(database, remotesFindings)),
       members: members?.map(({ member }) => member) ?? [],
       nodesWithoutServer: this.#listChassisOnlyMembers(nodesWithChassis, logical.sb.answers),
       tunnels,
@@ -212,7 +212,7 @@ class OvnWatch implements ProductWatch {
           .map((warning) => adviseUpgradeBeforeConversion(this.lab.request.name, warning, northdVersions)),
         ...northd.warnings,
         ...chassisWarnings,
-        ...fewRemotesWarnings.filter(({ node }) => !failingNodes.includes(node)),
+        ...remotesFindings.map(({ warning }) => warning).filter(({ node }) => !failingNodes.includes(node)),
       ],
     };
   }
@@ -281,8 +281,8 @@ class OvnWatch implements ProductWatch {
     return this.#chassis?.switches.get(node)?.settings?.get(remoteKeys[id]);
   }
 
-  /** Returns a warning for each node whose clients know too few of the servers of a Raft database. */
-  #checkRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
+  /** Returns a finding for each node whose clients know too few of the servers of a Raft database. */
+  #checkRemotes(view: DatabaseView, isDue: IsDue): readonly RemotesFinding[] {
     const { nodes, request } = this.lab;
     const database = this.sources.databases.find(({ id }) => id === view.id);
     const completeRemotes = formatAllRemotes(view);
@@ -293,7 +293,7 @@ class OvnWatch implements ProductWatch {
     return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
       const remotes = state === 'running' ? splitRemotes(this.#getRemotesSetting(node, id)) : [];
       const reachedNodes = this.routes.resolveRemotes(node, id, remotes);
-      const warning = checkClientRemotes(request.name, view, {
+      const finding = checkClientRemotes(request.name, view, {
         node,
         databaseId: id,
         namedNodes: reachedNodes,
@@ -301,7 +301,7 @@ class OvnWatch implements ProductWatch {
       });
       // The settings are updated a moment after a member is added or removed. So the warning has the delay of the kind
       // `absent`, for something that is missing but may be about to appear.
-      return warning !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [warning] : [];
+      return finding !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [finding] : [];
     });
   }
 

@@ -4,6 +4,7 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import { remoteKeys, formatSetRemotesCommand } from '../client/probe.ts';
+import type { RestrictedClient } from '../../../../shared/model/dependencies.ts';
 
 /** The setting through which the clients on a node find the servers of a clustered database. */
 export interface NodeRemotes {
@@ -15,15 +16,35 @@ export interface NodeRemotes {
   readonly completeRemotes: string;
 }
 
+/** A client that knows too few servers, and the warning about it. */
+export interface RemotesFinding {
+  readonly client: RestrictedClient;
+  readonly warning: Warning;
+}
+
+/** The programs that use a node's setting. northd has its own arguments, which are checked elsewhere. */
+const clientByDatabase = {
+  nb: { name: 'ovn-nbctl', needsLeader: true },
+  sb: { name: 'ovn-controller', needsLeader: false },
+} as const;
+
+/** Returns a database with the clients of the findings about it, so that the headline takes them into account. */
+export function addRestrictedClients(database: DatabaseView, findings: readonly RemotesFinding[]): DatabaseView {
+  const restrictedClients = findings
+    .filter(({ warning }) => warning.database === database.id)
+    .map(({ client }) => client);
+  return restrictedClients.length === 0 ? database : { ...database, restrictedClients };
+}
+
 /**
- * Returns a warning if a node's clients know so few servers that they would be cut off by a loss which the database
+ * Returns a finding if a node's clients know so few servers that they would be cut off by a loss which the database
  * survives.
  */
 export function checkClientRemotes(
   lab: string,
   database: DatabaseView,
   { node, databaseId, namedNodes, completeRemotes }: NodeRemotes,
-): Warning | null {
+): RemotesFinding | null {
   if (namedNodes === null) return null;
   const { members: serverNodes } = getQuorum(database);
   const knownServers = serverNodes.filter((member) => namedNodes.includes(member));
@@ -37,7 +58,7 @@ export function checkClientRemotes(
     databaseId === 'nb'
       ? `Its clients cannot write while ${formatList(unknownServers, 'or')} leads.`
       : `Without ${formatList(knownServers)}, its flows would no longer follow changes of the network.`;
-  return {
+  const warning: Warning = {
     code: 'client/few-addresses',
     message: `${remoteKeys[databaseId]} on ${node} lacks the address of ${database.short} on ${formatList(unknownServers)}. ${effect}`,
     ...advise(lab, 'Name all servers', {
@@ -48,4 +69,5 @@ export function checkClientRemotes(
     node,
     database: databaseId,
   };
+  return { client: { ...clientByDatabase[databaseId], node, servers: knownServers }, warning };
 }

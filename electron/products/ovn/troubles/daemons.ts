@@ -1,4 +1,5 @@
 import type { ChallengeSpec, FaultStep, ExpectedWarning, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import { canLose, cannotLose } from '../../../core/recipes/troubles/claims.ts';
 
 /** The commands with which users stop the daemons of a node. */
 export interface DaemonStopCommands {
@@ -154,13 +155,18 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
         look: `${laggingChassisHint} Then read the log of its ovn-controller with \`journalctl\`.`,
       },
     },
-    chassisTrouble(
-      'one-remote',
-      'A chassis knows only one server',
-      setExternalId(`ovn-remote="$(ovs-vsctl get open . external_ids:ovn-remote | tr -d '"' | cut -d , -f 1)"`),
-      'ovn-remote on * lacks',
-      { code: 'client/few-addresses' },
-    ),
+    {
+      ...chassisTrouble(
+        'one-remote',
+        'A chassis knows only one server',
+        setExternalId(
+          `ovn-remote="$(ovs-vsctl get open . external_ids:ovn-remote | grep -o "[a-z]*:$otherAddress:[0-9]*")"`,
+        ),
+        'ovn-remote on * lacks',
+        { code: 'client/few-addresses' },
+      ),
+      claims: [cannotLose('other'), canLose('leader', 'follower')],
+    },
     chassisTrouble(
       'encap-typo',
       'The ovn-encap-type of a chassis has a typo',
