@@ -18,6 +18,7 @@ import { SyncWatch } from './sync/watch.ts';
 import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import { ServicePoller } from '../../../core/recipes/service-poller.ts';
 import { listStoppedServerWarnings } from './stopped-servers.ts';
+import { resolveNodeName } from './routes/node-names.ts';
 
 type ReplicationWatch = RaftDatabaseWatch | SyncWatch;
 /** The polled server of one database on one node. */
@@ -74,7 +75,7 @@ export class OvnDatabases implements ObserverPart {
       getLinkDelayMs: () => lab.links.worstDelayMs,
       getNodes: () => lab.nodes.all,
     };
-    const findNodeByAddress = (address: string) => lab.nodes.findNameByAddress(address);
+    const findNodeByAddress = (address: string) => lab.nodes.findNameByAddress(resolveNodeName(lab.nodes, address));
     // Only an active-backup lab has the options `activeBackup`.
     const usesRaft = activeBackup === undefined;
     this.#raftWatches = usesRaft

@@ -26,6 +26,7 @@ import { FaultDelays, type IsDue } from './daemons/delays.ts';
 import { addRestrictedClients, checkClientRemotes, type RemotesFinding } from './remotes.ts';
 import { ClientRoutes } from './routes/client-routes.ts';
 import { splitRemotes } from './routes/endpoints.ts';
+import { resolveNodeName } from './routes/node-names.ts';
 
 /**
  * Creates the observer of a lab with OVN. It combines the status of the databases, northd, the chassis and the logical
@@ -70,7 +71,7 @@ class OvnWatch implements ProductWatch {
     this.#debouncer = lab.addPart(new ProblemDebouncer(lab.reportChange));
     this.#faultDelays = lab.addPart(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
-      findNodeByAddress: (address) => nodes.findNameByAddress(address),
+      findNodeByAddress: (address) => nodes.findNameByAddress(resolveNodeName(nodes, address)),
       isNodeResponding: (node) => this.#observeNode(node).answers,
       getMemberRole: (node) =>
         this.#membership?.members.find(({ member }) => member.name === node)?.member.role ?? null,

@@ -19,6 +19,7 @@ import {
 } from './endpoints.ts';
 import { ListenerSource } from './listener-source.ts';
 import { isLoopback, resolveRemotes, type PortUse } from './resolve-remotes.ts';
+import { resolveNodeName } from './node-names.ts';
 
 type DatabaseId = 'nb' | 'sb';
 
@@ -70,7 +71,7 @@ export class ClientRoutes {
         ? this.#addAddresses(
             database,
             database.id,
-            remotes[database.id].flatMap((remote) => parseEndpoint(remote) ?? []),
+            remotes[database.id].flatMap((remote) => parseEndpoint(resolveNodeName(this.lab.nodes, remote)) ?? []),
           )
         : database,
     );
@@ -85,7 +86,8 @@ export class ClientRoutes {
 
   /** Resolves a client's remotes to the nodes whose servers they reach. Returns null if that cannot be determined. */
   resolveRemotes(clientNode: string, id: DatabaseId, remotes: readonly string[]): readonly string[] | null {
-    return resolveRemotes(remotes, {
+    const numericRemotes = remotes.map((remote) => resolveNodeName(this.lab.nodes, remote));
+    return resolveRemotes(numericRemotes, {
       clientNode,
       socketPath: this.ovn.databases.find((database) => database.id === id)?.socket ?? '',
       findNodeByAddress: (host) => this.lab.nodes.findNameByAddress(host),

@@ -14,6 +14,8 @@ export interface SyncServerFacts {
   readonly status: SyncStatus | null;
   /** Whether a backup is connected to the server that it replicates from. Null if that is unknown. */
   readonly isConnectedToUpstream: boolean | null;
+  /** The IP address of that server, if the backup was seen connected to it. Its status may only have a host name. */
+  readonly upstreamIp?: string | undefined;
 }
 
 /**
@@ -35,7 +37,7 @@ export function buildSyncReplica(facts: {
   const isActive = status === null ? null : status.state === 'active';
   // The address of the server that this one replicates from, e.g. `tcp:172.28.31.11:6641`.
   const upstreamAddress = status?.source ?? null;
-  const upstreamNode = upstreamAddress === null ? null : findNodeByAddress(upstreamAddress);
+  const upstreamNode = upstreamAddress === null ? null : findNodeByAddress(server?.upstreamIp ?? upstreamAddress);
   return createReplica({
     node: node.name,
     kind,

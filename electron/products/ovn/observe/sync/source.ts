@@ -7,6 +7,7 @@ import { ServerFiles } from '../ovsdb/server-files.ts';
 import type { LoggedError } from '../ovsdb/server-log.ts';
 import { readProcessConnections } from '../raft/peer-connections.ts';
 import { parseOvsdbSyncStatus, type SyncStatus } from './status.ts';
+import { findUpstreamIp } from './upstream.ts';
 
 export interface SyncSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
   /**
@@ -46,6 +47,7 @@ export class SyncSource {
   readonly #files: ServerFiles;
   #status: SyncStatus | null = null;
   #isConnectedToUpstream: boolean | null = null;
+  #lastConnection: { readonly upstream: string; readonly ip: string } | null = null;
   #statusReadAt: Millis | null = null;
   /** When the process's TCP connections were last read, or null if they must be read again. */
   #connectionsReadAt: Millis | null = null;
@@ -124,6 +126,11 @@ export class SyncSource {
   /** The error with which the last start of a stopped server has failed, or null if it has logged none. */
   get startError(): LoggedError | null {
     return this.isStopped && this.#files.error?.operation === 'open' ? this.#files.error : null;
+  }
+
+  /** The IP address at which the server was last connected to its present upstream. */
+  get upstreamIp(): string | undefined {
+    return this.#lastConnection?.upstream === this.#status?.source ? this.#lastConnection?.ip : undefined;
   }
 
   /** Whether the server's process has an established connection to its upstream; null while unknown. */
@@ -255,12 +262,9 @@ export class SyncSource {
       database.controlSocket.replace(/\.ctl$/, '.pid'),
       statusTimeoutMs,
     );
-    return connections === null ? null : connections.some(isConnectionTo(upstream));
+    if (connections === null) return null;
+    const ip = findUpstreamIp(upstream, connections);
+    if (ip !== undefined) this.#lastConnection = { upstream, ip };
+    return ip !== undefined;
   }
-}
-
-/** Returns a predicate for connections to this upstream, e.g. `tcp:172.28.31.11:6641`. */
-function isConnectionTo(upstream: string): (one: { readonly address: string; readonly port: number }) => boolean {
-  const [, address, port] = /^(?:tcp|ssl):\[?([^\]]+?)\]?:(\d+)$/.exec(upstream) ?? [];
-  return (one) => one.address === address && one.port === Number(port);
 }
