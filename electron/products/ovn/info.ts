@@ -107,6 +107,9 @@ type OvnNetwork = (typeof ovnNetworks)[number]['role'];
 /** A lab with OVN's management and underlay networks. */
 export type OvnLab = LabContext<OvnNetwork>;
 export type OvnSubnets = LabSubnets<OvnNetwork>;
+
+/** Gives a lab's subnets the type that OVN's plans take. A network that the lab lacks gets an empty prefix. */
+export const toOvnSubnets = (subnets: LabSubnets): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 /** A node's name and number, and its addresses on the management and underlay networks. */
 export type OvnNodeAddresses = NodeAddresses<OvnNetwork>;
 

@@ -1,11 +1,10 @@
-import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Replica } from '../../../../shared/model/replica.ts';
 import type { DatapathType } from '../datapath.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { ovnServices } from '../services.ts';
 import type { Service } from '../../../core/recipes/service-commands.ts';
+import { parseEndpoint } from '../observe/routes/endpoints.ts';
 
 /** One of OVN's two databases in the Raft recipe, with the names and ports that OVN uses (ovn-ctl(8)). */
 export interface RaftOvnDatabase {
@@ -49,18 +48,11 @@ export const getRaftDatabaseFile = (database: RaftOvnDatabase) => `/var/lib/ovn/
 export const getRaftControlSocket = (database: RaftOvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
 export const getRaftClientSocket = (database: RaftOvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
 
-/** A node with servers. Those that exist may have other addresses than a deploy gives them. */
+/** A node with servers. In an existing lab, they may have other addresses than a deploy gives them. */
 export interface RaftServerNode extends OvnNodeAddresses {
-  readonly replicas?: ReadonlyMap<string, Pick<Replica, 'address' | 'clientAddress'> | undefined>;
+  /** By database: the addresses for Raft and for clients, as far as they are known. */
+  readonly replicas?: ReadonlyMap<string, Readonly<Record<'address' | 'clientAddress', string | undefined>>>;
 }
-
-/** Adds to a node the addresses at which its servers were observed. */
-export const withObservedAddresses = (view: LabView | null, labNode: OvnNodeAddresses): RaftServerNode => ({
-  ...labNode,
-  replicas: new Map(
-    view?.databases.map(({ id, replicas }) => [id, replicas.find(({ node }) => node === labNode.node)]),
-  ),
-});
 
 /** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
 export const formatRaftAddress = (database: RaftOvnDatabase, labNode: RaftServerNode, transport: OvsdbTransport) =>
@@ -69,7 +61,7 @@ export const formatRaftAddress = (database: RaftOvnDatabase, labNode: RaftServer
 /** Builds the command that creates the database file of a cluster's first server. */
 export function buildCreateClusterCommand(
   database: RaftOvnDatabase,
-  labNode: OvnNodeAddresses,
+  labNode: RaftServerNode,
   transport: OvsdbTransport,
   electionTimerMs: number,
 ) {
@@ -90,7 +82,7 @@ export function buildCreateClusterCommand(
  */
 export function buildJoinClusterCommand(
   database: RaftOvnDatabase,
-  labNode: OvnNodeAddresses,
+  labNode: RaftServerNode,
   existingMember: RaftServerNode,
   transport: OvsdbTransport,
 ) {
@@ -103,6 +95,13 @@ export function buildJoinClusterCommand(
     formatRaftAddress(database, labNode, transport),
     formatRaftAddress(database, existingMember, transport),
   );
+}
+
+/** Builds the command that sets a new server's port for clients in its run script, unless that has it already. */
+export function buildClientPortCommands({ id, clientPort }: RaftOvnDatabase, { node, replicas }: RaftServerNode) {
+  const port = parseEndpoint(replicas?.get(id)?.clientAddress ?? '')?.port ?? clientPort;
+  const runScript = `/etc/service/${ovnServices[id].runitName}/run`;
+  return port === clientPort ? [] : [nodeCommand(node, 'sed', '-i', `s/ ${clientPort}$/ ${port}/`, runScript)];
 }
 
 /**

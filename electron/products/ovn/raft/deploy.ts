@@ -20,6 +20,7 @@ import { buildDemoSwitchArgs, buildWaitForPortCommand } from '../workloads/demo-
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
+  buildClientPortCommands,
   buildRaftChassisCommand,
   getRaftClientSocket,
   buildCreateClusterCommand,
@@ -29,6 +30,7 @@ import {
   raftServices,
   getSuperviseFile,
   type RaftOvnDatabase,
+  type RaftServerNode,
   type OvnRaftSettings,
 } from './commands.ts';
 import { hasRaftServers, filterServerNodes } from './servers.ts';
@@ -40,6 +42,7 @@ import {
   serviceCommand,
   type Service,
 } from '../../../core/recipes/service-commands.ts';
+import { withObservedAddresses } from './observed-addresses.ts';
 
 /** Returns the settings of an `ovn-raft` lab as typed values. */
 export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
@@ -60,7 +63,9 @@ export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
 export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { transport, demo } = readOvnRaftSettings(request);
-  const labNodes = listNodesToDeploy(request, lab.resources).map((node) => getNodeAddresses(node, subnets));
+  const labNodes = listNodesToDeploy(request, lab.resources).map((node) =>
+    withObservedAddresses(lab.view, getNodeAddresses(node, subnets)),
+  );
   const startedNodes = new Set(lab.resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const serverNodes = filterServerNodes(request, labNodes);
   const chassisOnlyNodes = labNodes.filter((labNode) => !serverNodes.includes(labNode));
@@ -109,8 +114,8 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
  */
 export function buildRaftMemberChain(
   lab: OvnLab,
-  labNode: OvnNodeAddresses,
-  serverNodes: readonly OvnNodeAddresses[],
+  labNode: RaftServerNode,
+  serverNodes: readonly RaftServerNode[],
   /** Whether the node has run before, so that it may have servers or files. */
   hasRunBefore: boolean,
 ): readonly NodeCommand[] {
@@ -136,6 +141,7 @@ export function buildRaftMemberChain(
       ? [nodeCommand(labNode.node, 'rm', '-f', ...missingDatabases.map(getRaftDatabaseFile))]
       : []),
     ...fileCreationCommands,
+    ...missingDatabases.flatMap((database) => buildClientPortCommands(database, labNode)),
     // The node has just started, so its supervisor may not be ready. `systemctl` waits for it, but `sv` does not.
     ...(hasOlderImage(resources.nodes, labNode.node)
       ? [nodeCommand(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile))]
@@ -174,8 +180,8 @@ const buildEnableCommand = ({ resources }: OvnLab, node: string, ...services: re
 /** Builds the commands that connect a node, as a chassis, to the databases on the server nodes. */
 function buildChassisChain(
   lab: OvnLab,
-  labNode: OvnNodeAddresses,
-  serverNodes: readonly OvnNodeAddresses[],
+  labNode: RaftServerNode,
+  serverNodes: readonly RaftServerNode[],
 ): readonly NodeCommand[] {
   const { request } = lab;
   const settings = readOvnRaftSettings(request);
@@ -201,9 +207,9 @@ function buildChassisChain(
 function chooseNodeToJoin(
   view: LabView | null,
   { id }: RaftOvnDatabase,
-  labNode: OvnNodeAddresses,
-  serverNodes: readonly OvnNodeAddresses[],
-): OvnNodeAddresses | null {
+  labNode: RaftServerNode,
+  serverNodes: readonly RaftServerNode[],
+): RaftServerNode | null {
   const database = view?.databases.find((one) => one.id === id);
   const others = serverNodes.filter(({ node }) => node !== labNode.node);
   const leader = database === undefined ? null : getQuorum(database).leader;

@@ -2,14 +2,15 @@ import { commandsStep } from '../../../core/recipes/commands.ts';
 import { getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { recoverQuorumAction } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
-import type { OvnSubnets } from '../info.ts';
+import { toOvnSubnets } from '../info.ts';
 import { createOvsdbFileComparer } from '../recovery/file-comparer.ts';
 import { buildNewClusterCommands, buildStopServicesCommands } from '../recovery/new-cluster.ts';
-import { getRaftDatabaseFile, raftDatabases, raftServices, withObservedAddresses } from './commands.ts';
+import { getRaftDatabaseFile, raftDatabases, raftServices } from './commands.ts';
 import { readOvnRaftSettings } from './deploy.ts';
 import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts';
 import { ovnServices } from '../services.ts';
 import { hasOlderImage, serviceCommand } from '../../../core/recipes/service-commands.ts';
+import { withObservedAddresses } from './observed-addresses.ts';
 
 /**
  * The action that recovers an `ovn-raft` lab from a lost quorum. Each database becomes a new single-server cluster on
@@ -22,7 +23,7 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
   createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   planSteps: ({ node: survivor, view, resources, request, subnets }, lostNodes) => {
     const { transport, demo: hasDemoWorkloads } = readOvnRaftSettings(request);
-    const getAddresses = (nodeName: string) => getNodeAddresses(nodeName, subnets as OvnSubnets);
+    const getAddresses = (nodeName: string) => getNodeAddresses(nodeName, toOvnSubnets(subnets));
     // These nodes remain in the lab, but only the survivor keeps its databases.
     const remainingNodes = resources.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
     const startServers = serviceCommand(resources.nodes, survivor, 'start', ...raftServices.servers);

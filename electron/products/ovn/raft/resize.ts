@@ -16,7 +16,6 @@ import {
   getRaftControlSocket,
   raftDatabases,
   formatRaftAddress,
-  withObservedAddresses,
   type RaftServerNode,
   buildRemoteSettings,
   raftServices,
@@ -33,17 +32,20 @@ import { chassisOptionsStep } from '../chassis-options.ts';
 import { getMajority } from '../../../../shared/verdict/votes.ts';
 import { ovnServices } from '../services.ts';
 import { serviceCommand, type KnownNodes } from '../../../core/recipes/service-commands.ts';
+import { chooseJoinTransport, withObservedAddresses } from './observed-addresses.ts';
 
 /**
  * Plans the addition of a node to an `ovn-raft` lab. The node is created, gets its certificate if the lab uses TLS, and
  * joins both databases, while the other nodes get its address. In a large lab, the new node has no database servers,
  * and only becomes a chassis. The last steps wait until it works.
+ * @throws LabError 'input/invalid' if a new node cannot use the protocols that the servers have now
  */
 export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const { transport, demo: hasDemoPorts } = readOvnRaftSettings(request);
+  const { transport: deployedTransport, demo: hasDemoPorts } = readOvnRaftSettings(request);
   const view = requireView(lab);
-  const labNode = getNodeAddresses(node, subnets);
+  const transport = chooseJoinTransport(view, node, deployedTransport);
+  const labNode = withObservedAddresses(view, getNodeAddresses(node, subnets));
   const otherNodes = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
   const existingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const hasServers = hasRaftServers(request, node);

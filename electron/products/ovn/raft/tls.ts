@@ -7,6 +7,17 @@ import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 /** The node that holds the lab's certificate authority. */
 export const certificateAuthorityNode = 'node-1';
 
+/**
+ * Creates the refusal of a new node in a lab that was moved to TLS after its deploy.
+ * @param setting the setting with which a deploy sets up TLS, as `KEY=VALUE`
+ */
+export const createForeignAuthorityError = (node: string, setting: string): LabError =>
+  new LabError(
+    'input/invalid',
+    `${node} cannot join, because TLS was set up after the deploy, and Quorate has no certificate authority that the servers trust.`,
+    { field: 'lab', fix: `Move the databases back to plain TCP first, or deploy a lab with \`--set ${setting}\`.` },
+  );
+
 const logOption = '--log=/var/log/ovn/ovs-pki.log';
 
 /**
