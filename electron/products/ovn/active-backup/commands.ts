@@ -1,9 +1,7 @@
-import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
-import { parseEndpoint } from '../observe/routes/endpoints.ts';
 import { ovnServices } from '../services.ts';
 import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-commands.ts';
 
@@ -41,15 +39,6 @@ export const getControlSocket = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_
 /** Formats the OVSDB remote of a database on a server, e.g. `tcp:172.28.31.12:6641`. */
 export const formatOvsdbRemote = ({ id, port }: OvnDatabase, { addressByRole, ports }: ActiveBackupNode) =>
   `tcp:${addressByRole.mgmt}:${ports?.[id] ?? port}`;
-
-/** Returns the ports of a node's servers. A new node gets those of the active servers. */
-export const getServerPorts = (view: LabView | null, node: string): ServerPorts =>
-  Object.fromEntries(
-    (view?.databases ?? []).map(({ id, ports, replicas }) => {
-      const address = replicas.find((replica) => replica.node === node)?.clientAddress;
-      return [id, parseEndpoint(address ?? '')?.port ?? ports?.clients];
-    }),
-  );
 
 /** Returns an option of `ovn-ctl` for a port, e.g. `--db-nb-port=9641`, or none for the default port. */
 export const portOptions = ({ id, port }: OvnDatabase, name: 'port' | 'sync-from-port', ports: ServerPorts = {}) =>

@@ -14,6 +14,7 @@ import {
   type SampleActiveBackupLab,
 } from '../../../../test/fakes/products/active-backup-lab.ts';
 import { ovnActiveBackup } from './ovn-active-backup.ts';
+import { syncStatusAction } from './actions/servers.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 
 /** Lines as typed, without `docker exec` before them. */
@@ -279,5 +280,37 @@ describe('exclude and the restarts', () => {
     expect(typed(plan('restart-alone', present, 'node-2', { database: 'sb' }))).toEqual([
       `node-2: ${ovnCtlPath} ${insecure} restart_sb_ovsdb`,
     ]);
+  });
+});
+
+describe('in a lab whose listeners were changed', () => {
+  function buildLab(protocol: string, ...conditions: Parameters<typeof buildLabFromSyncConditions>) {
+    const { resources, view } = buildLabFromSyncConditions(...conditions);
+    const databases = view.databases.map((database, offset) => ({
+      ...database,
+      ports: { peers: 9641 + offset, clients: 9641 + offset },
+      replicas: database.replicas.map((replica, index) => ({
+        ...replica,
+        clientAddress: `${protocol}:172.28.31.${11 + index}:${9641 + offset}`,
+      })),
+    }));
+    return { request, subnets, image: 'tag', resources, view: { ...view, databases } };
+  }
+
+  it('starts a new node on the observed ports', () => {
+    const steps = ovnActiveBackup.planAddMember({ ...buildLab('tcp', ['active', 'backup']), node: 'node-3' });
+    expect(typed(steps).at(-1)).toContain('--db-sb-sync-from-port=9642 --db-sb-port=9642');
+  });
+
+  it('keeps the ports of a server that rejoins', () => {
+    const lines = typed(plan('rejoin', buildLab('tcp', ['active', 'active']), 'node-2'));
+    expect(lines.find((line) => line.includes('sync-from-proto=unix'))).toContain('--db-nb-port=9641');
+  });
+
+  it('refuses what would replace TLS with plain TCP', () => {
+    const lab = buildLab('ssl', ['active', 'backup']);
+    expect(() => ovnActiveBackup.planAddMember({ ...lab, node: 'node-3' })).toThrow('uses TLS');
+    expect(() => plan('promote', lab, 'node-2')).toThrow('uses TLS');
+    expect(() => plan(syncStatusAction.info.id, lab, 'node-2')).not.toThrow();
   });
 });

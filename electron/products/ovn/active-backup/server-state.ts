@@ -12,15 +12,10 @@ import {
   respondsWithRole,
   type ManualRoleNames,
 } from '../../../core/recipes/manual-promotion.ts';
-import {
-  getServerPorts,
-  activeBackupDatabases,
-  ovnCentralOptionsFile,
-  type OvnDatabase,
-  type ActiveBackupNode,
-} from './commands.ts';
+import { activeBackupDatabases, ovnCentralOptionsFile, type OvnDatabase, type ActiveBackupNode } from './commands.ts';
 import { readUnitEnabled } from '../../../core/recipes/service-autostart.ts';
 import { ovnServices } from '../services.ts';
+import { getServerPorts } from './server-ports.ts';
 
 /**
  * Returns the lab's observed state, which plans need to know the servers' roles.
@@ -97,6 +92,6 @@ export const getActiveBackupNodes = (
   view: LabView | null = null,
 ): readonly ActiveBackupNode[] =>
   nodes.map((node) => ({
-    ...getNodeAddresses<'mgmt'>(node, subnets as LabSubnets<'mgmt'>),
+    ...getNodeAddresses<'mgmt'>(node, { mgmt: '', ...subnets }),
     ...(view === null ? {} : { ports: getServerPorts(view, node) }),
   }));

@@ -12,7 +12,6 @@ import {
   ovnCentralOptionsFile,
   ovnCtl,
   formatOvsdbRemote,
-  getServerPorts,
   serverOptions,
   syncFromOptions,
   startNorthdCommand,
@@ -26,6 +25,7 @@ import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
 import { getNodeWithAddresses } from './guards.ts';
 import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
+import { getServerPorts } from '../server-ports.ts';
 
 /**
  * Builds the command that makes a server stop replicating and accept writes. The server also forgets its source for the

@@ -4,32 +4,23 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { willReturnAsPrimary } from '../../../../../shared/verdict/second-primary.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
-import { planIsolatedRestart } from '../../../../core/recipes/isolated-restart.ts';
-import { commandsStep, nodeCommand, procedureStep } from '../../../../core/recipes/commands.ts';
+import { commandsStep, procedureStep } from '../../../../core/recipes/commands.ts';
 import { runGuard } from '../../../../core/recipes/guard/guard.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
-import { findReplica, respondsWithRole } from '../../../../core/recipes/manual-promotion.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import type { Step } from '../../../../core/steps/step.ts';
-import { isHeldReadOnly, nonexistentSocket } from '../../observe/sync/held.ts';
-import {
-  ovsdbServerCommand,
-  awaitNodeStartCommand,
-  activeBackupDatabases,
-  ovnCentralOptionsFile,
-  formatOvsdbRemote,
-  startServerUnitsCommand,
-  stopNorthdCommand,
-} from '../commands.ts';
+import { isHeldReadOnly } from '../../observe/sync/held.ts';
+import { ovsdbServerCommand, activeBackupDatabases, formatOvsdbRemote } from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { describeUnsyncedBackup, syncStatusCommands } from '../health-step.ts';
 import { listActiveNodes, findOvnDatabaseView, requireActiveBackupView } from '../server-state.ts';
 import { buildSaveRolesCommands } from './change.ts';
 import { getNodeWithAddresses } from './guards.ts';
-import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
+import { saveRowsStep } from './keep-rows.ts';
 import { formerActiveComparer } from './later-rows.ts';
-import type { KnownNodes } from '../../../../core/recipes/service-commands.ts';
+import { planReadOnlyReturn } from './read-only-return.ts';
 
 /**
  * The action `rejoin`: turns a former active server into a backup of the current one, whatever the state of its node.
@@ -68,26 +59,12 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
   }));
   const databaseViews = activeBackupDatabases.map((database) => findOvnDatabaseView(view, database));
   assertMayHaveBeenActive(databaseViews, node);
-  // For a former active node that is out of service, `wake` brings it back without its network, and `reconnectStep`
-  // reconnects it. A node that has to be started gets the edited file first, so that its servers start held.
-  const restartPlan = planIsolatedRestart(request, databaseViews, {
-    file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${startHeldOptionsLine}\n` },
-  });
-  const isNodeRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
-  if (restartPlan === null && !isNodeRunning)
-    throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-  // Starting the node also starts its servers. On a node that keeps running, a server that is down needs a command.
-  const startsNode = restartPlan?.startsServers === true;
-  const needsServerStart = !startsNode && !databaseViews.every((database) => respondsWithRole(database, node));
   const saveRowsSteps = sources.map(({ database, source }) => ({
     ...saveRowsStep([{ node, database }], source),
     id: `save-${database.id}`,
   }));
   return [
-    ...(restartPlan?.wake ?? []),
-    ...(startsNode ? [waitForServersStep(node)] : []),
-    ...holdServersSteps(view.nodes, node, needsServerStart),
-    ...(restartPlan === null ? [] : [restartPlan.reconnectStep]),
+    ...planReadOnlyReturn(request, view),
     compareRowsStep(request, view, sources),
     ...(request.settings['force'] === true ? saveRowsSteps : []),
     replicateStep(request, sources),
@@ -116,25 +93,6 @@ function assertMayHaveBeenActive(databaseViews: readonly (DatabaseView | undefin
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-}
-
-/** The steps that hold both servers of a node, first for their next start and then now, and stop its northd. */
-function holdServersSteps(nodes: KnownNodes, node: string, needsServerStart: boolean): readonly Step[] {
-  const servers = activeBackupDatabases.map((database) => ({ node, database }));
-  return [
-    commandsStep('save-held', `Keep ${node} from starting as active`, [
-      [
-        { ...nodeCommand(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [startHeldOptionsLine] },
-        ...(needsServerStart ? [startServerUnitsCommand(nodes, node)] : []),
-      ],
-    ]),
-    // Only the commands of `holdWritesStep` are used, without its rollback. Another server is already active, so a
-    // failure must not let this one accept writes again.
-    commandsStep('hold', `Refuse writes on ${node}`, [
-      ...holdWritesStep(servers).chains,
-      [awaitNodeStartCommand(node), stopNorthdCommand(node)],
-    ]),
-  ];
 }
 
 /** A step in which the guard refuses to go on without `force` if the node has writes that an active server lacks. */
@@ -202,34 +160,6 @@ const waitForSyncStep = (node: string, sources: readonly DatabaseSource[]): Step
       return syncProblem === null ? [] : [`${database.short} on ${node}: ${syncProblem}`];
     })[0] ?? null,
   exportedCommands: syncStatusCommands(node),
-});
-
-/**
- * A line for ovn-central's options file, which makes both servers start held. ovn-ctl joins the options into
- * `PROTO:ADDR:PORT`.
- */
-const startHeldOptionsLine = `OVN_CTL_OPTS="${activeBackupDatabases
-  .flatMap(({ id }) => [
-    `--db-${id}-sync-from-proto=unix`,
-    `--db-${id}-sync-from-addr=${nonexistentSocket}`,
-    `--db-${id}-create-insecure-remote=yes`,
-  ])
-  .join(' ')}"`;
-
-/** A step that waits until both servers of a node report their roles. */
-const waitForServersStep = (node: string): Step => ({
-  kind: 'wait',
-  id: 'responds',
-  title: `Wait until the servers of ${node} respond`,
-  node,
-  timeout: 30_000,
-  unmet: (view) => {
-    const unresponsiveDatabase = activeBackupDatabases.find(
-      (database) => !respondsWithRole(findOvnDatabaseView(view, database), node),
-    );
-    return unresponsiveDatabase === undefined ? null : `${unresponsiveDatabase.short} on ${node} does not respond`;
-  },
-  exportedCommands: [],
 });
 
 /**

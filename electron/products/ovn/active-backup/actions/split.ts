@@ -7,7 +7,6 @@ import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import {
   activeBackupDatabases,
-  getServerPorts,
   insecureRemoteOptions,
   portOptions,
   syncFromOptions,
@@ -35,6 +34,7 @@ import {
 } from './change.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
+import { getServerPorts } from '../server-ports.ts';
 
 /**
  * The action `start-active`: provokes a split brain by restarting a backup as an active server, although it still has a
