@@ -60,6 +60,8 @@ class OvnWatch implements ProductWatch {
    * only rebuilt after a change.
    */
   #cachedObservations: Observations | null = null;
+  /** Who started northd when the observations were cached. No source of this observer reports a change of that. */
+  #cachedNorthdStarter: string | null = null;
   readonly #debouncer: ProblemDebouncer;
   readonly #faultDelays: FaultDelays;
 
@@ -129,6 +131,9 @@ class OvnWatch implements ProductWatch {
   }
 
   getObservations(): Observations {
+    const { startedBy } = this.sources.northd;
+    if (startedBy !== this.#cachedNorthdStarter) this.#cachedObservations = null;
+    this.#cachedNorthdStarter = startedBy;
     // The two wrappers supply `hasPersisted`, which delays warnings, and `findQuote`, which searches logs. They wrap
     // the whole build, so that they can afterwards forget the problems and logs that it has not asked about.
     this.#cachedObservations ??= this.#debouncer.runRound(this.lab.now(), (hasPersisted) =>

@@ -16,6 +16,7 @@ export interface OvnSources {
   readonly databases: readonly ObservedOvnDatabase[];
   /** The daemons of a chassis, or null if the nodes are not chassis. */
   readonly chassis: ChassisDaemons | null;
+  /** It is read at each use, because a failover manager can take northd over while the lab runs. */
   readonly northd: NorthdSetup;
   /**
    * Set if the databases are replicated by `--sync-from` instead of Raft. `failoverManager` is the failover manager's

@@ -17,8 +17,8 @@ export const pcs = (node: string, line: string, ...extraArgs: readonly CommandAr
   nodeCommand(node, 'pcs', ...line.split(' '), ...extraArgs);
 
 /** Returns the master IP, which clients connect to: the virtual IP address, or the address of the load balancer. */
-export const getVirtualIp = (subnets: OvnSubnets, { masterIpLastOctet: lastOctet }: PacemakerSettings) =>
-  `${subnets.mgmt}.${lastOctet}`;
+export const getVirtualIp = (subnets: OvnSubnets, { masterIp, masterIpLastOctet: lastOctet }: PacemakerSettings) =>
+  masterIp ?? `${subnets.mgmt}.${lastOctet}`;
 
 /** Returns the remotes at which clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
 export const formatMasterRemotes = (

@@ -40,6 +40,7 @@ import { parsePacemakerSettings, type PacemakerSettings } from './settings.ts';
 import { staleTakeoverGuardSteps } from './takeover.ts';
 import { noConsent } from '../../../core/recipes/losses.ts';
 import { pacemakerTlsSteps } from './tls.ts';
+import { getObservedSettings } from './observed-settings.ts';
 
 /**
  * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted deploy.
@@ -52,7 +53,7 @@ import { pacemakerTlsSteps } from './tls.ts';
  */
 export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets } = lab;
-  const settings = parsePacemakerSettings(request);
+  const settings = lab.view === null ? parsePacemakerSettings(request) : getObservedSettings(lab);
   const labNodes = listNodesToDeploy(request, excludeBalancer(lab.resources)).map((node) =>
     getNodeAddresses(node, subnets),
   );

@@ -1,26 +1,20 @@
-import { watchBalancer } from './haproxy/observe-balancer.ts';
-import { watchPacemakerClients, type ShareRoutes } from './observe/clients.ts';
 import { corosyncMembership } from './observe/membership.ts';
-import { watchPacemaker } from './observe/observe-pacemaker.ts';
 import { observeWith } from '../../../core/observers/life-cycle.ts';
-import type { ObservedLab, OpenWatch } from '../../../core/observers/observed-lab.ts';
-import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
-import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { waitForExitCommand } from '../../../core/recipes/commands.ts';
-import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
+import { northbound, ovnNetworks, southbound, toOvnSubnets } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
-import { haproxyBackends, balancerNode, listBalancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
-import { getVirtualIp, formatMasterRemotes, ovndbResource } from './commands.ts';
+import { balancerNode, listBalancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
+import { getVirtualIp, formatMasterRemotes } from './commands.ts';
 import { planPacemakerDeploy } from './deploy.ts';
 import { pacemakerActions } from './actions/index.ts';
 import { pacemakerPrivileges } from './nodes.ts';
 import { planPacemakerAddNode, planPacemakerRemoveNode } from './resize.ts';
 import { pacemakerParameters, parsePacemakerSettings, getPacemakerSettings } from './settings.ts';
-import { getPacemakerTlsFiles } from './tls.ts';
+import { getNodeTlsFiles } from '../client/tls-files.ts';
 import { pacemakerLabLogs } from './logs.ts';
 import { ovsdbSync, getActiveBackupPorts } from '../traits.ts';
 import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
@@ -37,12 +31,7 @@ import { pacemakerFiles } from './files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { pacemakerSolutions } from '../solutions/pacemaker.ts';
-
-/**
- * Defaults that complete a lab's subnets to the type that OVN's helpers take. A subnet that the lab has overrides its
- * default.
- */
-const emptySubnets = { mgmt: '', underlay: '' };
+import { watchPacemakerLab } from './watch-lab.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
@@ -73,7 +62,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'ping -c 3 -I vm1 10.0.0.2',
   ],
   connections: [northbound, southbound].flatMap(({ id }) =>
-    listConnectionsByProtocol(id, `${id}_master_port`, `${id}_master_protocol`, getPacemakerTlsFiles('$node')),
+    listConnectionsByProtocol(id, `${id}_master_port`, `${id}_master_protocol`, getNodeTlsFiles('$node')),
   ),
   // With `address=haproxy`, a lab has an auxiliary node with the role `balancer`, through which all clients connect.
   entryRole: 'balancer',
@@ -107,67 +96,17 @@ const canary: CanarySpec = {
   database: northbound.id,
   createClient: (clientContext) => {
     const settings = getPacemakerSettings(clientContext.request);
-    const virtualIp = getVirtualIp({ ...emptySubnets, ...clientContext.subnets }, settings);
+    const virtualIp = getVirtualIp(toOvnSubnets(clientContext.subnets), settings);
     // E.g. `tcp:172.28.31.100:6641`. OVN's resource agent calls the promoted server the master.
     const address = formatMasterRemotes(virtualIp, settings).nb;
     const tls =
-      clientContext.request.settings['nb_master_protocol'] === 'ssl' ? getPacemakerTlsFiles(clientContext.node) : null;
+      clientContext.request.settings['nb_master_protocol'] === 'ssl' ? getNodeTlsFiles(clientContext.node) : null;
     return createNorthboundClient(clientContext, tls, { sharedAddress: address });
   },
   workloads: ovnDrillWorkloads,
   getClientRoute: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
   buildKillServerCommand: (node) => nodeCommand(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
-
-/** Returns the address that the deploy has given to the clients of a database, e.g. `tcp:172.28.31.100:6641`. */
-function formatDeployedSharedAddress({ nodes, request }: ObservedLab, id: 'nb' | 'sb'): string | null {
-  const mgmt = findNodeAddress(nodes.all[0], 'mgmt')?.replace(/\.\d+$/, '');
-  const settings = getPacemakerSettings(request);
-  return mgmt === undefined
-    ? null
-    : formatMasterRemotes(getVirtualIp({ ...emptySubnets, mgmt }, settings), settings)[id];
-}
-
-/**
- * Observes Pacemaker, together with the OVN databases and the northd that it manages. `ovnSources` says where OVN's
- * daemons usually are. This recipe differs in two ways: the databases' ports are settings, and northd may be started by
- * Pacemaker.
- */
-const watchCluster =
-  (shareRoutes: ShareRoutes): OpenWatch =>
-  (lab) =>
-    watchPacemaker(lab, {
-      resource: ovndbResource,
-      openDatabaseWatch: (innerLab) => {
-        const ovn = watchOvn(innerLab, {
-          ...ovnSources,
-          databases: ovnSources.databases.map((database) => ({
-            ...database,
-            ports: getActiveBackupPorts(getPacemakerSettings(lab.request)[database.id === 'sb' ? 'sbPort' : 'nbPort']),
-          })),
-          northd: {
-            ...ovnSources.northd,
-            // Either Pacemaker (`manager`) runs it beside the active Northbound, or runit runs it on every member.
-            startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
-          },
-          activeBackup: { failoverManager: 'Pacemaker' },
-          getDeployedSharedAddress: (id) => formatDeployedSharedAddress(innerLab, id),
-        });
-        shareRoutes(ovn.routes);
-        return ovn;
-      },
-    });
-
-/** Observes the load balancer and the cluster behind it. */
-const watchBalancerAndCluster =
-  (shareRoutes: ShareRoutes): OpenWatch =>
-  (lab) =>
-    watchBalancer(lab, {
-      node: balancerNode,
-      backends: haproxyBackends,
-      resource: ovndbResource,
-      openClusterWatch: watchCluster(shareRoutes),
-    });
 
 /**
  * The recipe `ovn-pacemaker`: OVN's databases in active-backup mode, with Pacemaker as the failover manager and OVN's
@@ -203,9 +142,6 @@ export const ovnPacemaker = defineRecipe({
   data: northboundData({ idleMiB: 190 }),
   createComparer: ({ request }) => createPacemakerComparer(request.name),
   listDocuments: ({ request, subnets, resources }) =>
-    listBalancerDocuments(request, getPacemakerSettings(request), { ...emptySubnets, ...subnets }, resources),
-  // The observers wrap each other, from the outside in: clients, the balancer if there is one, Pacemaker, and OVN.
-  observe: observeWith((lab) =>
-    watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalancerAndCluster : watchCluster),
-  ),
+    listBalancerDocuments(request, getPacemakerSettings(request), toOvnSubnets(subnets), resources),
+  observe: observeWith(watchPacemakerLab),
 });

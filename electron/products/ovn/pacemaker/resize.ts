@@ -30,13 +30,14 @@ import { pacemakerMember } from './nodes.ts';
 import { getPacemakerSettings } from './settings.ts';
 import { staleTakeoverGuardSteps } from './takeover.ts';
 import { assertClusterStateKnown } from './unresponsive.ts';
-import { assertNotCertificateAuthority, pacemakerTlsSteps } from './tls.ts';
+import { assertCanIssueCertificate, assertNotCertificateAuthority, pacemakerTlsSteps } from './tls.ts';
 import { sortByConnectivity } from '../../../core/recipes/across-cuts.ts';
 import type { RemovalRequest } from '../../../core/recipes/lab.ts';
 import { needsForcedRemoval } from '../../../core/recipes/removal.ts';
 import { getDemoPortName } from '../workloads/demo-ports.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import { getObservedSettings } from './observed-settings.ts';
 
 /**
  * Plans the addition of a node to a running cluster. The plan starts the node, joins it to the cluster, adds it to
@@ -46,7 +47,8 @@ import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
  */
 export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, node } = lab;
-  const settings = getPacemakerSettings(request);
+  const settings = getObservedSettings(lab);
+  assertCanIssueCertificate(getPacemakerSettings(request), settings, node);
   const labNode = getNodeAddresses(node, subnets);
   assertBalancerRunning(request, lab.resources);
   const corosyncNodes = listCorosyncNodes(lab);
@@ -126,8 +128,8 @@ function planBalancerUpdate(
   servers: readonly string[],
   rollback: { readonly serversOnRollback?: readonly string[] } = {},
 ): readonly Step[] {
-  const settings = getPacemakerSettings(lab.request);
-  if (!settings.hasLoadBalancer) return [];
+  if (!getPacemakerSettings(lab.request).hasLoadBalancer) return [];
+  const settings = getObservedSettings(lab);
   return [configureHaproxyStep(title, servers, lab, settings, { shouldReload: true, ...rollback })];
 }
 

@@ -10,6 +10,8 @@ export interface PacemakerSettings {
   readonly tokenTimeoutMs: number;
   /** The last octet of the shared address, to which clients and backups connect. */
   readonly masterIpLastOctet: number;
+  /** The shared address as it was observed in an existing lab. It takes precedence over `masterIpLastOctet`. */
+  readonly masterIp?: string;
   /**
    * If true, the shared address belongs to a load balancer on its own node. If false, it is a virtual IP address that
    * moves with the promoted server.

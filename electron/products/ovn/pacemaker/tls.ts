@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses } from '../info.ts';
-import { certificateAuthorityNode, certificateSteps } from '../raft/tls.ts';
+import { certificateAuthorityNode, certificateSteps, createForeignAuthorityError } from '../raft/tls.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import type { TlsFiles } from '../client/tls-files.ts';
+import { getNodeTlsFiles } from '../client/tls-files.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**
@@ -14,20 +14,13 @@ const symlinkPaths = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn
 
 const usesTls = ({ nbProtocol, sbProtocol }: PacemakerSettings) => nbProtocol === 'ssl' || sbProtocol === 'ssl';
 
-/** Returns the paths of the TLS files that a node's programs use. */
-export const getPacemakerTlsFiles = (node: string): TlsFiles => ({
-  certificate: `/etc/ovn/${node}-cert.pem`,
-  key: `/etc/ovn/${node}-privkey.pem`,
-  caCertificate: '/etc/ovn/cacert.pem',
-});
-
 /**
  * Returns the TLS options for OVSDB's tools, or none if the lab uses plain TCP. OVN's own tools on a node get them
  * automatically.
  */
 export function tlsOptions(node: string, settings: PacemakerSettings): readonly string[] {
   if (!usesTls(settings)) return [];
-  const { key, certificate, caCertificate } = getPacemakerTlsFiles(node);
+  const { key, certificate, caCertificate } = getNodeTlsFiles(node);
   return [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${caCertificate}`];
 }
 
@@ -59,7 +52,7 @@ export function pacemakerTlsSteps(
       `certificate-names${stepIdSuffix}`,
       'Link the certificates with the same names on every node',
       labNodes.map(({ node }) => {
-        const { key, certificate } = getPacemakerTlsFiles(node);
+        const { key, certificate } = getNodeTlsFiles(node);
         return [
           symlinkCommand(node, key, symlinkPaths.key),
           symlinkCommand(node, certificate, symlinkPaths.certificate),
@@ -80,4 +73,17 @@ export function assertNotCertificateAuthority(settings: PacemakerSettings, node:
     field: 'node',
     fix: 'Remove another node.',
   });
+}
+
+/**
+ * Checks that a new node can get a certificate if it needs one. Only a deploy with TLS creates an authority.
+ * @throws LabError 'input/invalid' if it cannot
+ */
+export function assertCanIssueCertificate(
+  deployed: PacemakerSettings,
+  observed: PacemakerSettings,
+  node: string,
+): void {
+  if (usesTls(observed) && !usesTls(deployed))
+    throw createForeignAuthorityError(node, `${observed.nbProtocol === 'ssl' ? 'nb' : 'sb'}_master_protocol=ssl`);
 }

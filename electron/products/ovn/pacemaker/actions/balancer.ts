@@ -2,7 +2,7 @@ import { actionField, LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
-import type { OvnSubnets } from '../../info.ts';
+import { toOvnSubnets } from '../../info.ts';
 import type { ActionRequest } from '../../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
@@ -18,7 +18,7 @@ import {
 import { getVirtualIp, formatMasterRemotes } from '../commands.ts';
 import { listPromotedNodes, describeMissingPromotion } from '../health.ts';
 import type { ServerCheck } from '../haproxy-config.ts';
-import { getPacemakerSettings } from '../settings.ts';
+import { getObservedSettings } from '../observed-settings.ts';
 import { waitForEffectStep, chooseControlNode } from './members.ts';
 
 const onlyWithHaproxy = { setting: 'address', is: 'haproxy' } as const;
@@ -94,9 +94,6 @@ function waitForTransactCheckStep(actionRequest: ActionRequest): Step {
   return waitForEffectStep(chooseControlNode(actionRequest), title, unmet, describeResult);
 }
 
-/** Returns the lab's subnets. The empty defaults only satisfy the type, since every OVN lab has both networks. */
-const getSubnets = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
-
 const listMembers = (actionRequest: ActionRequest): readonly string[] =>
   excludeBalancer(actionRequest.resources)
     .nodes.map(({ node }) => node)
@@ -107,8 +104,8 @@ function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, hea
   return configureHaproxyStep(
     title,
     listMembers(actionRequest),
-    { subnets: getSubnets(actionRequest), resources: actionRequest.resources },
-    getPacemakerSettings(actionRequest.request),
+    { subnets: toOvnSubnets(actionRequest.subnets), resources: actionRequest.resources },
+    getObservedSettings(actionRequest),
     { healthCheck, shouldReload: true },
   );
 }
@@ -174,9 +171,9 @@ function describeFailedCheck(view: LabView): string | null {
  * promoted server.
  */
 function buildSixWriteCommands(actionRequest: ActionRequest): readonly NodeCommand[] {
-  const settings = getPacemakerSettings(actionRequest.request);
+  const settings = getObservedSettings(actionRequest);
   // In a lab with HAProxy, the address that would otherwise be the virtual IP address belongs to the balancer.
-  const balancerIp = getVirtualIp(getSubnets(actionRequest), settings);
+  const balancerIp = getVirtualIp(toOvnSubnets(actionRequest.subnets), settings);
   // E.g. `tcp:172.28.31.100:6641`. The script gets it as `$1`.
   const northboundRemote = formatMasterRemotes(balancerIp, settings).nb;
   const writeLoopScript =

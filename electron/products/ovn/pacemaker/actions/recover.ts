@@ -1,11 +1,11 @@
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { recoverQuorumAction } from '../../../../core/recipes/recover-quorum.ts';
-import type { OvnSubnets } from '../../info.ts';
+import { toOvnSubnets } from '../../info.ts';
 import { createOvsdbFileComparer } from '../../recovery/file-comparer.ts';
 import { configureHaproxyStep } from '../balancer.ts';
 import { buildForgetNodeCommand, pcs } from '../commands.ts';
 import { describeMissingPromotion } from '../health.ts';
-import { getPacemakerSettings } from '../settings.ts';
+import { getObservedSettings } from '../observed-settings.ts';
 import { getDemoPortName } from '../../workloads/demo-ports.ts';
 
 /**
@@ -17,7 +17,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
   disposableDatabaseIds: ['corosync', 'sb'],
   createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   planSteps: ({ node, view, request, subnets, resources }, lostNodes) => {
-    const settings = getPacemakerSettings(request);
+    const settings = getObservedSettings({ request, view });
     // Only nodes that are still members can be removed with pcs. Without a view, all count as members.
     const isMember = (lostNode: string) => view?.members.some(({ name }) => name === lostNode) ?? true;
     const lostMembers = lostNodes.filter(isMember);
@@ -44,7 +44,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
             configureHaproxyStep(
               'Remove them from HAProxy',
               [node],
-              { subnets: subnets as OvnSubnets, resources },
+              { subnets: toOvnSubnets(subnets), resources },
               settings,
               {
                 shouldReload: true,

@@ -7,7 +7,7 @@ import { createOvsdbProbe } from '../../client/probe.ts';
 import { ovnSources } from '../../info.ts';
 import { getPacemakerSettings } from '../settings.ts';
 import type { ClientRoutes } from '../../observe/routes/client-routes.ts';
-import { getPacemakerTlsFiles } from '../tls.ts';
+import { getNodeTlsFiles } from '../../client/tls-files.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 
 /** Passes the routes of clients from the observer of OVN to the probes, which wrap it. */
@@ -29,7 +29,7 @@ export function watchPacemakerClients(
   const settings = getPacemakerSettings(lab.request);
   const wasDeployedWithTls = settings.nbProtocol === 'ssl' || settings.sbProtocol === 'ssl';
   const getTlsFiles = (node: string) =>
-    routes?.getTlsFiles(node) ?? (wasDeployedWithTls ? getPacemakerTlsFiles(node) : null);
+    routes?.getTlsFiles(node) ?? (wasDeployedWithTls ? getNodeTlsFiles(node) : null);
   const resultAddersById = new Map<string, AddProbeResults>(
     ovnSources.databases.map((database) => [database.id, startProbe(lab, database, { getTlsFiles })] as const),
   );

@@ -13,6 +13,7 @@ import {
 } from './node-reports.ts';
 import type { PlacementInputs } from './node-cluster-view.ts';
 import { explainResourcePlacement } from './placement.ts';
+import { buildParametersFact } from '../agent-parameters.ts';
 
 /**
  * Converts the nodes' reports into entities, the objects that Quorate displays: one for each Pacemaker resource,
@@ -56,6 +57,7 @@ export function buildPacemakerEntities(
         ...buildFact('Address', ip, 'address'),
         ...buildFact('Agent', agent),
         ...buildFact('Clone', firstInstance?.clone ?? undefined, 'clone'),
+        ...buildParametersFact(resourceConfig?.parameters),
         ...buildExplanatoryFact('Why here', placementExplanation ?? undefined, 'placement'),
         ...buildConstraintsFact(placementInputs?.cib, [resource, firstInstance?.clone]),
         ...buildExplanatoryFact('Fail count', formatFailCounts(resource, clusterStatus)),
@@ -133,6 +135,7 @@ function buildEntitiesFromDisk(reports: readonly NodeReport[]): readonly EntityV
       ...buildFact('Address', parameters['ip'], 'address'),
       ...buildFact('Agent', agent),
       ...buildFact('Clone', clone ?? undefined, 'clone'),
+      ...buildParametersFact(parameters),
       ...buildConstraintsFact(cib, [id, clone]),
     ],
   }));

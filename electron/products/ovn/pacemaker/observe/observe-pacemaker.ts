@@ -10,7 +10,7 @@ import { listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import { LeaderlessTimer } from '../../../../core/observers/leaderless.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
-import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/observers/observed-lab.ts';
+import type { ObservedLab, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 import { toObserved } from '../../../../core/observers/poll-nodes.ts';
 import { virtualIpResource } from '../commands.ts';
@@ -28,12 +28,16 @@ import { chooseBestReport, type NodeReport } from './node-reports.ts';
 import { PacemakerNodeSource } from './node-source.ts';
 import { listSelfReportedRoles } from './self-reported-roles.ts';
 import { listPacemakerWarnings } from './warnings.ts';
+import type { AgentParameters } from '../agent-parameters.ts';
 
 export interface PacemakerWatchOptions {
   /** The Pacemaker resource that manages the databases, e.g. `ovndb_servers`. */
   readonly resource: string;
-  /** Creates the observer of the databases that this resource manages. */
-  readonly openDatabaseWatch: OpenWatch;
+  /**
+   * Creates the observer of the databases that this resource manages.
+   * @param getParameters returns the resource's present parameters, or undefined while they are unknown
+   */
+  readonly openDatabaseWatch: (lab: ObservedLab, getParameters: () => AgentParameters | undefined) => ProductWatch;
 }
 
 /** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
@@ -70,7 +74,8 @@ class PacemakerWatch implements ProductWatch {
         onUnchanged: lab.reportUnchanged,
       });
     });
-    this.#getManagedObservations = lab.nestWatch(watchOptions.openDatabaseWatch);
+    const getParameters = () => this.#lastCib?.resources.find(({ id }) => id === watchOptions.resource)?.parameters;
+    this.#getManagedObservations = lab.nestWatch((innerLab) => watchOptions.openDatabaseWatch(innerLab, getParameters));
     this.#forecaster = lab.addPart(new FailoverForecaster(lab, watchOptions.resource));
     this.#failureLogLines = lab.addPart(new FailureLines(lab));
   }
@@ -98,7 +103,6 @@ class PacemakerWatch implements ProductWatch {
    * resources, the predicted failovers, outages of the virtual IP address, and the warnings about all of these.
    */
   getObservations(hasPersisted: HasPersisted): Observations {
-    const managedObservations = this.#getManagedObservations();
     const reports = this.#collectReports();
     const bestReport = chooseBestReport(reports);
     // Only the node with the best report reads the *placement inputs*: the CIB and the scores from which Pacemaker
@@ -112,6 +116,7 @@ class PacemakerWatch implements ProductWatch {
     };
     const placementInputs = bestSource?.placementInputs ?? null;
     this.#lastCib = placementInputs?.cib ?? this.#lastCib;
+    const managedObservations = this.#getManagedObservations();
     const entities = buildPacemakerEntities(reports, placementInputs, this.#lastCib);
     const crmMon = bestReport?.clusterView?.pacemaker ?? null;
     const members: readonly MemberView[] =
