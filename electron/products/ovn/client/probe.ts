@@ -1,9 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasElections } from '../../../../shared/model/replication.ts';
-import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
@@ -13,26 +10,15 @@ import type { ClientProbe, ClientTarget, ClientAttempt, ClientFailure } from '..
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
-import { parseEndpoint, splitRemotes } from '../observe/routes/endpoints.ts';
 import { listCertificateCauses, suggestListenerRepair, type OvsdbClients } from './causes.ts';
 import { readListeners } from './listeners.ts';
 import { requestFromPeer } from './peer-session.ts';
 import { parseTransactResults } from './canary-rows.ts';
 import type { TlsFiles } from './tls-files.ts';
+import { findMismatchedRemote, formatSetRemotesCommand, remoteKeys } from './remote-settings.ts';
 
 /** How long a successful TLS probe stays valid before it is repeated, by what it tests. */
 const successValidityMs = { leader: { nb: 9000, sb: 19_000 }, follower: 59_000, clientCertificate: 600_000 } as const;
-
-/** The keys in `external_ids` of Open vSwitch that hold the server addresses of each database. */
-export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
-
-/** Formats the shell command that sets a key in `external_ids` of a node's Open vSwitch. */
-export const formatSetExternalIdCommand = (key: string, value: string): string =>
-  formatShellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${value}`]);
-
-/** Formats the shell command that sets one of {@link remoteKeys} on a node. */
-export const formatSetRemotesCommand = (id: keyof typeof remoteKeys, remotes: string): string =>
-  formatSetExternalIdCommand(remoteKeys[id], `"${remotes}"`);
 
 /**
  * The table into which the probe inserts, for each database. Every chassis may add to `MAC_Binding`, even with
@@ -72,17 +58,6 @@ export class TlsProbeThrottle {
     await attempt();
     this.#lastSuccess.set(key, { at: this.now(), fingerprint });
   }
-}
-
-/**
- * Formats the client addresses of all servers of a database as a list like that in `ovn-remote`. Returns null while one
- * of them is unknown.
- */
-export function formatAllRemotes(database: DatabaseView): string | null {
-  const remotes = getQuorum(database).members.map(
-    (member) => database.replicas.find(({ node }) => node === member)?.clientAddress,
-  );
-  return remotes.length === 0 || remotes.includes(undefined) ? null : [...new Set(remotes)].join(',');
 }
 
 /** What a probe learns from the observer, and tells it. */
@@ -212,16 +187,6 @@ export function createOvsdbProbe(
       );
     },
   };
-}
-
-/**
- * Finds the entry in a list of remotes that has the same host as `serverAddress`, but another protocol or port. Finds
- * nothing if the list also contains `serverAddress` itself.
- */
-export function findMismatchedRemote(list: string | undefined, serverAddress: string): string | undefined {
-  const remotes = splitRemotes(list);
-  const host = serverAddress.split(':')[1];
-  return remotes.includes(serverAddress) ? undefined : remotes.find((remote) => parseEndpoint(remote)?.host === host);
 }
 
 /**

@@ -9,7 +9,8 @@ import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/pro
 import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
 import { toObserved } from '../../../core/observers/poll-nodes.ts';
-import { formatAllRemotes, createOvsdbProbe, remoteKeys } from '../client/probe.ts';
+import { createOvsdbProbe } from '../client/probe.ts';
+import { formatAllRemotes, remoteKeys } from '../client/remote-settings.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';

@@ -3,7 +3,7 @@ import type { Warning } from '../../../../shared/model/warning.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
-import { remoteKeys, formatSetRemotesCommand } from '../client/probe.ts';
+import { remoteKeys, formatSetRemotesCommand } from '../client/remote-settings.ts';
 import type { RestrictedClient } from '../../../../shared/model/dependencies.ts';
 
 /** The setting through which the clients on a node find the servers of a clustered database. */

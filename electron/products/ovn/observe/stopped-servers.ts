@@ -83,12 +83,4 @@ const listCrashCauses = (lab: string, node: string): readonly KnownCause[] => [
         'central',
       ),
   },
-  {
-    pattern: /ovsdb error|syntax error|I\/O error|SHA-1/,
-    advice: () =>
-      advise(lab, 'Its database file is missing or damaged. The others have its writes, so replace the node', {
-        do: 'replace-member',
-        node,
-      }),
-  },
 ];

@@ -4,7 +4,7 @@ import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { ObservedLab, ProductWatch, SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { findNodeAddress } from '../../../../engines/nodes/addresses.ts';
-import { formatSetExternalIdCommand } from '../../client/probe.ts';
+import { formatSetExternalIdCommand } from '../../client/remote-settings.ts';
 import { getDatapathType } from '../../datapath.ts';
 
 const pollIntervalMs = 3000;

@@ -1,19 +1,19 @@
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explainError } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause, explainError } from '../../../../core/recipes/causes.ts';
 import {
   commitLogPatterns,
   connectionLogPatterns,
   adviseUnresponsiveDaemon,
   unresponsiveReasonTexts,
 } from '../daemons/daemon-advice.ts';
-import type { OvnDaemon } from '../daemons/daemon-connection.ts';
+import type { OvnDaemon } from '../daemons/daemon-process.ts';
 import type { TimedNode } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisSettings } from './settings.ts';
 import type { ChassisDaemon, ChassisFault } from './source.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { isOlderRelease, upgradeAdvice } from '../versions.ts';
-import { formatSetExternalIdCommand } from '../../client/probe.ts';
+import { formatSetExternalIdCommand } from '../../client/remote-settings.ts';
 import type { KnownNodes } from '../../../../core/recipes/service-commands.ts';
 
 /** The observed state of a node that should work as a chassis, and is running and connected to its networks. */
@@ -87,9 +87,8 @@ export function explainChassis(
 ): Advice & { readonly message: string } {
   const { labName, labNodes, daemons, findQuote } = context;
   const { node } = chassis;
-  const quoteLog = (daemon: ChassisDaemon, patterns: readonly RegExp[]) =>
-    explainError(findQuote(node, daemons[daemon].log, patterns), /* known causes */ []);
-  const quoteControllerLog = (patterns: readonly RegExp[]) => quoteLog('controller', patterns);
+  const quoteControllerLog = (patterns: readonly RegExp[]) =>
+    explainError(findQuote(node, daemons.controller.log, patterns), /* known causes */ []);
   switch (problem.kind) {
     case 'paused':
       return {
@@ -147,7 +146,7 @@ export function explainChassis(
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effectsByDaemon.vswitchd}`,
-        ...quoteLog('vswitchd', commitLogPatterns),
+        ...adviseUnknownCause(),
       };
     case 'stopped':
     case 'failing':

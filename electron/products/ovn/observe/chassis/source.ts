@@ -1,6 +1,7 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { DaemonConnection, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-connection.ts';
+import { DaemonConnection } from '../daemons/daemon-connection.ts';
+import type { OvnDaemon, UnresponsiveReason } from '../daemons/daemon-process.ts';
 import { BridgeConnection } from './bridge-connection.ts';
 
 /** The daemons that a chassis needs. `database` is the ovsdb-server of its Open vSwitch. */

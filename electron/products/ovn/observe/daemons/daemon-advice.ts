@@ -1,7 +1,7 @@
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explainError } from '../../../../core/recipes/causes.ts';
-import type { OvnDaemon, UnresponsiveReason } from './daemon-connection.ts';
+import type { OvnDaemon, UnresponsiveReason } from './daemon-process.ts';
 import { formatServiceCommand, type KnownNodes } from '../../../../core/recipes/service-commands.ts';
 
 /** The text for each reason why a daemon is unresponsive. It follows the daemon's name in a message. */
@@ -34,7 +34,7 @@ export function restrictConnectionPatterns(addresses: readonly string[]): readon
 }
 
 /** Patterns of log lines that show why a client of OVSDB cannot commit. */
-export const commitLogPatterns = [/transaction error/, /\|(?:WARN|ERR)\|/];
+export const commitLogPatterns = [/transaction error/];
 
 /** A daemon of OVN or Open vSwitch that does not respond. */
 export interface UnresponsiveDaemon {

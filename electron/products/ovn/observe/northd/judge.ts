@@ -4,7 +4,7 @@ import type { RequiredService, FailoverPrediction } from '../../../../../shared/
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { unresponsiveReasonTexts } from '../daemons/daemon-advice.ts';
-import type { UnresponsiveReason } from '../daemons/daemon-connection.ts';
+import type { UnresponsiveReason } from '../daemons/daemon-process.ts';
 import type { IsDue, TimedNode } from '../daemons/delays.ts';
 import type { NorthdBacklog } from './backlog.ts';
 import type { NorthdStatus } from './source.ts';

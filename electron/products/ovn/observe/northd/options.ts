@@ -1,7 +1,7 @@
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../../../shared/text/shell-line.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { formatSetRemotesCommand, remoteKeys } from '../../client/probe.ts';
+import { formatSetRemotesCommand, remoteKeys } from '../../client/remote-settings.ts';
 import { splitRemotes } from '../routes/endpoints.ts';
 
 /** The script by which runit starts northd. */

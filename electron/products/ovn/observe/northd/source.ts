@@ -2,7 +2,8 @@ import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { listOptionValues } from '../../../../core/observers/running-programs.ts';
 import { splitRemotes } from '../routes/endpoints.ts';
-import { DaemonConnection, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-connection.ts';
+import { DaemonConnection } from '../daemons/daemon-connection.ts';
+import type { OvnDaemon, UnresponsiveReason } from '../daemons/daemon-process.ts';
 
 /** The status that a running ovn-northd reports. */
 export interface NorthdStatus {

@@ -4,7 +4,7 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explainError, adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { commitLogPatterns, connectionLogPatterns, adviseUnresponsiveDaemon } from '../daemons/daemon-advice.ts';
-import type { OvnDaemon } from '../daemons/daemon-connection.ts';
+import type { OvnDaemon } from '../daemons/daemon-process.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
 import { adviseNorthdOptions, type NorthdOption } from './options.ts';

@@ -5,7 +5,7 @@ import type { FoundNode } from '../../../../engines/found-resources.ts';
 import { findNodeAddress, listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
-import { formatAllRemotes } from '../../client/probe.ts';
+import { formatAllRemotes } from '../../client/remote-settings.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';

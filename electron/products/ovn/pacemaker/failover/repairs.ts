@@ -159,7 +159,7 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
       cause: `the resource defaults have ${name}=${value}`,
       command: formatShellLine([
         ...['pcs', 'resource', 'defaults', 'set', 'update'],
-        ...[xmlAttribute(element.parentNode as Element, 'id'), 'meta', `${name}=`],
+        ...[xmlAttribute(element.parentElement, 'id'), 'meta', `${name}=`],
       ]),
       apply: createRemover(element),
     }),

@@ -63,7 +63,7 @@ export function parseCib(text: string): Cib {
       ),
     ),
     resources: xmlDescendants(resources, 'primitive').map((primitive) => {
-      const clone = primitive.parentNode?.nodeName === 'clone' ? (primitive.parentNode as Element) : null;
+      const clone = primitive.parentNode?.nodeName === 'clone' ? primitive.parentElement : null;
       const hasNotifyEnabled = (element: Element | null) =>
         xmlChildren(element, 'meta_attributes')
           .flatMap(listNameValuePairs)

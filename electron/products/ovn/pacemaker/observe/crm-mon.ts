@@ -171,7 +171,7 @@ const infinity = 1_000_000;
 const parseScore = (text: string): number => (text === 'INFINITY' ? infinity : Number(text));
 
 function readInstance(element: Element): ResourceInstance {
-  const clone = element.parentNode?.nodeName === 'clone' ? xmlAttribute(element.parentNode as Element, 'id') : null;
+  const clone = element.parentNode?.nodeName === 'clone' ? xmlAttribute(element.parentElement, 'id') : null;
   return {
     id: xmlAttribute(element, 'id'),
     clone,

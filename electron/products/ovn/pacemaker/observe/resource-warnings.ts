@@ -41,7 +41,7 @@ export function listResourceWarnings(
  * Makes a warning informational if OVN does not depend on its resource. It then has no remedy, since the state may be
  * intended, and Quorate's actions only know OVN's resources.
  */
-function weigh(entry: WarningWithCommands, resource: string, needs: ResourceNeeds): WarningWithCommands {
+function markIfUnneeded(entry: WarningWithCommands, resource: string, needs: ResourceNeeds): WarningWithCommands {
   if (needs.isNeeded(resource)) return entry;
   const warning = omitKeys(entry.warning, 'remedies');
   const message = `${warning.message} OVN does not depend on ${resource}.`;
@@ -80,7 +80,7 @@ function disabledWarnings({ reports }: PacemakerWarningFacts, needs: ResourceNee
     const message = `${name} is disabled, so it runs on no node.`;
     const isFenceDevice = instances.some(({ id, agent }) => id === name && isFenceAgent(agent));
     const command = `pcs ${isFenceDevice ? 'stonith' : 'resource'} enable ${name}`;
-    return weigh(
+    return markIfUnneeded(
       { ...withCommand({ code: 'resource/disabled', message }, command), stoppedResource: name },
       name,
       needs,
@@ -157,7 +157,7 @@ function failureWarnings(
     const kind = `${resource} ${actionName} ${result} ${reason}`;
     const followsFrom = reason === '' ? undefined : firstWarnings.get(kind);
     const linkedWarning = followsFrom === undefined ? warning : { ...warning, followsFrom };
-    const entry = weigh(
+    const entry = markIfUnneeded(
       { warning: linkedWarning, commands: [command], ...(isBlocked ? { stoppedResource: resource } : {}) },
       resource,
       needs,
@@ -177,6 +177,6 @@ function leftoverConstraintWarnings(
     .map(({ text, resources: [resource = ''] }) => {
       const { command, remedy } = buildClearRepair(resource);
       const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;
-      return weigh(withCommand({ code: 'resource/moved', message }, command, remedy), resource, needs);
+      return markIfUnneeded(withCommand({ code: 'resource/moved', message }, command, remedy), resource, needs);
     });
 }
