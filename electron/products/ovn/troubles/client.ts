@@ -52,7 +52,7 @@ export function activeBackupClient(
   // Wraps a script in a loop that finds the active server by a test transaction, which inserts a row and then aborts. A
   // backup refuses the insert, so only the active server responds with `aborted`.
   const runOnActiveServer = (script: string) => `for server in $address \${addresses/$address/}; do
-  export OVN_NB_DB=${remotes.nb} OVN_SB_DB=${remotes.sb}
+  export OVN_NB_DB=${remotes.nb} OVN_SB_DB=${remotes.sb} OVN_NBCTL_OPTIONS="$(ovn-tls)" OVN_SBCTL_OPTIONS="$(ovn-tls)"
   ovsdb-client $(ovn-tls) --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
   ${script}
   exit
