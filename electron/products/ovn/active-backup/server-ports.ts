@@ -9,7 +9,7 @@ import { ovnCentralOptionsFile, type ServerPorts } from './commands.ts';
  * open an unencrypted port.
  * @throws LabError 'input/invalid' if one was
  */
-export function assertPlainTcp({ databases }: LabView): void {
+function assertPlainTcp({ databases }: LabView): void {
   const database = databases.find((one) => findClientAddress(one)?.startsWith('ssl:'));
   if (database === undefined) return;
   throw new LabError(

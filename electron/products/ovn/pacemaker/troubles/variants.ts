@@ -38,7 +38,10 @@ pcs resource create Backup ocf:pacemaker:Dummy --disabled`),
     title: 'Pacemaker has taken over northd, and only runs it beside the promoted servers',
     stage: [
       { on: 'all', run: 'systemctl disable --now ovn-northd' },
+      // With the new parameter, the agent would miss northd on the promoted node, and fail its demotion.
+      buildConfigurationStep(`pcs resource disable ${databaseResource}`),
       updateResourceStep('manage_northd=yes'),
+      buildConfigurationStep(`pcs resource enable ${databaseResource}`),
       awaitChassisStep,
     ],
   },
