@@ -1,9 +1,9 @@
 import type { HealthyVariant } from '../../../core/recipes/troubles/trouble.ts';
 import { awaitChassisStep, editRemotesScript, retryScript } from '../troubles/variant-scripts.ts';
 
-/** Returns a command that adds a row with these columns to a database's table `Connection`. */
-const addListenerScript = (id: 'nb' | 'sb', target: string, columns: string) =>
-  `ovn-${id}ctl -- --id=@row create Connection 'target="${target}"' ${columns} -- add ${id.toUpperCase()}_Global . connections @row`;
+/** Returns a command that adds a row with these columns to the Southbound's table `Connection`. */
+const addListenerScript = (target: string, columns: string) =>
+  `ovn-sbctl -- --id=@row create Connection 'target="${target}"' ${columns} -- add SB_Global . connections @row`;
 
 /** The healthy variants of the MicroOVN recipe. */
 export const microovnVariants: readonly HealthyVariant[] = [
@@ -11,8 +11,8 @@ export const microovnVariants: readonly HealthyVariant[] = [
     name: 'restricted-listeners',
     title: 'Chassis use a port with role-based access control, and monitoring has a read-only one',
     stage: [
-      { on: 'leader', run: addListenerScript('sb', 'pssl:16642', 'role=ovn-controller') },
-      { on: 'leader', run: addListenerScript('nb', 'ptcp:16641', 'read_only=true') },
+      { on: 'leader', run: addListenerScript('pssl:16642', 'role=ovn-controller') },
+      { on: 'leader', run: addListenerScript('ptcp:26642', 'read_only=true') },
       { on: 'all', run: editRemotesScript('s/:6642/:16642/g', 'ovn-remote') },
       awaitChassisStep,
     ],
