@@ -23,11 +23,6 @@ pcs resource create Backup ocf:pacemaker:Dummy --disabled`),
     name: 'other-ports',
     title: 'The promoted servers listen on 9641 and 9642',
     stage: [
-      // The agent only writes its listener into the table Connection if that is empty.
-      {
-        on: 'leader',
-        run: 'for id in nb sb; do "ovn-${id}ctl" "--db=unix:/var/run/ovn/ovn${id}_db.sock" del-connection; done',
-      },
       updateResourceStep('nb_master_port=9641 sb_master_port=9642'),
       { on: 'all', run: `${editRemotesScript(otherPortsExpression)}\nsystemctl restart ovn-northd` },
       awaitChassisStep,
