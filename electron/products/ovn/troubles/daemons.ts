@@ -89,6 +89,7 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
     'A chassis confirms no change',
     setExternalId('ovn-bridge-remote=unix:/nowhere'),
     'do not reach',
+    { quote: 'unix:/nowhere' },
   );
   return [
     {

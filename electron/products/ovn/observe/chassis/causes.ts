@@ -121,7 +121,7 @@ export function explainChassis(
     case 'behind':
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.confirmedCfg}, behind that of OVN SB.`,
-        ...quoteControllerLog([/mismatch with northd version/, ...commitLogPatterns]),
+        ...quoteControllerLog([/mismatch with northd version/, ...commitLogPatterns, /\|rconn\b.*\|WARN\|/]),
         ...suggestRemoteRepair(context, chassis),
       };
     case 'other-version':
