@@ -25,7 +25,8 @@ function adviseReplacement({ name, databases }: LabView, warning: Warning): Warn
     quorums.length > 0 && quorums.every(({ state, leader }) => state === 'quorum' && leader !== node);
   if (!hasOtherSource) return warning;
   const certainIntroduction = remedies.length === 0 ? `Replace ${node}` : `Or replace ${node}`;
-  const introduction = isUnusableReplica(warning) ? certainIntroduction : `If its data is damaged, replace ${node}`;
+  const introduction =
+    warning.isCauseUnknown === true ? `If its data is damaged, replace ${node}` : certainIntroduction;
   const advice = advise(name, introduction, { do: 'replace-member', node });
   return {
     ...warning,
