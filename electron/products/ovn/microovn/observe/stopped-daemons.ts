@@ -4,8 +4,8 @@ import type { Observations } from '../../../../core/observers/observer.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { hasOlderImage } from '../../../../core/recipes/service-commands.ts';
 import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
-import { readRunitWantedState } from '../../observe/daemons/daemon-process.ts';
 import { addDaemonWarnings, findClusterReplica, type StoppedDaemon } from './daemon-warnings.ts';
+import { readRunitWantedState } from '../../../../core/observers/runit-state.ts';
 
 const pollTimeoutMs = 3000;
 const pollIntervalMs = 2000;

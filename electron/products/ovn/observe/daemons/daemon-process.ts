@@ -3,6 +3,7 @@ import { findPrograms, readRunningPrograms } from '../../../../core/observers/ru
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
 import { parseProcessStat } from '../../../../lib/process-stat.ts';
+import { readRunitWantedState } from '../../../../core/observers/runit-state.ts';
 
 /** A daemon of OVN or Open vSwitch in a node. */
 export interface OvnDaemon {
@@ -34,17 +35,6 @@ const searchIntervalMs = 15_000;
 
 /** The states of a process in `/proc/PID/stat`. */
 const processStates = { stoppedBySignal: 'T', dead: 'X', zombie: 'Z' } as const;
-
-/**
- * Reads the state in which runit has been told to keep a service: `u` (up) or `d` (down). Returns an empty string if
- * runit does not supervise it.
- * @throws LabError 'source/silent'
- */
-export async function readRunitWantedState(sockets: NodeSockets, service: string, timeoutMs: number): Promise<string> {
-  const status = await readNodeFile(sockets, `file:/etc/service/${service}/supervise/status`, timeoutMs);
-  const wantedStateOffset = 17;
-  return status?.toString('latin1').charAt(wantedStateOffset) ?? '';
-}
 
 /** Finds the process of a daemon in a node, or the reason why it has none. */
 export class DaemonProcess {
