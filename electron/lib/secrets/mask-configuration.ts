@@ -4,7 +4,7 @@ import { maskSecrets } from './mask-secrets.ts';
 const secretFilePattern =
   /(?:\/(?:g?shadow|userlist\.txt|known-hosts)|netrc|htpasswd|keyring|keytab|[/._-](?:auth|priv|api)?key|(?:secret|token|credential|password)s?(?:\.txt)?|(?<!^\/etc\/|pam\.d\/\w*)passwd|\.pw)$|\/(?:secrets?|private)\//i;
 /** Matches the name of a setting whose value is a secret, e.g. `requirepass`, `masterauth` or `DB_PASSWORD_2`. */
-const secretName = String.raw`[\w.-]*(?:pass|passphrase|pwd|token|credentials?|auth|psk|key|(?:passw|secret)[\w.-]*(?<!file|path|dir|encryption))`;
+const secretName = String.raw`[\w.-]*(?:pass?|pwd|token|credentials?|auth|psk|key|(?:pass?w|passphrase|secret)[\w.-]*(?<!file|path|dir|encryption))`;
 /**
  * Matches a line that sets such a setting, even if it is commented out. Group 1 is the text before the value, and group
  * 2 the value, which reaches to the end of the line because it can contain spaces and quotes.
@@ -30,10 +30,6 @@ const inlinePatterns = [
   /((?:pass(?:word|wd|phrase)?|secret|(?:api|access|secret)[_-]?key)["']?\s*:\s*)(?:"(?:[^"\\]|\\.)+"?|'(?:[^']|'')+'?|[^\s,}](?:[^,}]*[^\s,}])?)/gi,
   // An option, or a word of a rule, e.g. `--requirepass x` or `user admin insecure-password x`.
   /((?:\s--?[\w-]*(?:pass|masterauth)|^\s*user\s.*[\s-]password)\s+)(?:"[^"]*"|'[^']*'|[^\s-]\S*)/gi,
-  // The short option for a password in some clients.
-  /((?:-cli\b.*\s-a|\bsshpass\s+-p)\s*)\S+/g,
-  // `user:password` in an option or a variable, as for curl.
-  /((?:\s-u|\s--user|_USER)[\s=]+["']?[^\s:]+:)[^\s"']+/g,
   // A password or its hash in a rule of an access control list, e.g. `user default on >secret`.
   /((?<=^\s*user\s.*\s)[>#])\S+/g,
   // An attribute in XML, e.g. `<nvpair name="passwd" value="x"/>`.

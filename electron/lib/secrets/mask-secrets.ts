@@ -9,12 +9,28 @@ const secretInJsonPattern =
 /** Matches the credentials of an HTTP request. Group 1 is the text before them. */
 const authorizationPattern = /(\bauthorization['"]?\s*[:=]\s*['"]?(?:basic|bearer)\s+)[^\s'"]+/gi;
 
+/** Passwords in the commands and settings that a log repeats, each with the text before it as group 1. */
+const repeatedPasswordPatterns = [
+  // The short option for a password in some clients.
+  /((?:-cli\b.{0,300}\s-a|\bsshpass\s+-p)\s*)\S+/g,
+  // `user:password` in an option or a variable, as for curl.
+  /((?:\s-u|\s--user|_USER)[\s=]+["']?[^\s:]+:)[^\s"']+/g,
+  // A quoted line of a configuration file, whose name may be misspelt, e.g. `'requirepass x'`.
+  /('(?:\w+ )?[\w-]+(?:pass?|auth) )[^'\n]+(?=')/gi,
+  // The notice about a new value, e.g. `"ssl_passphrase_command" changed to "x"`.
+  /((?:passphrase|password(?!_encryption)|secret)\w*" changed to ").+(?=")/gi,
+];
+
 /**
  * Masks everything in a text that looks like a password, a token or a private key. It is meant for logs and reports, so
  * it masks too much rather than too little: a long hash counts as a token.
  */
 export const maskSecrets = (text: string): string =>
-  maskPasswords(text.replaceAll(privateKeyPattern, '$PRIVATE_KEY'))
+  repeatedPasswordPatterns
+    .reduce(
+      (masked, pattern) => masked.replaceAll(pattern, '$1$PASSWORD'),
+      maskPasswords(text.replaceAll(privateKeyPattern, '$PRIVATE_KEY')),
+    )
     .replaceAll(secretInJsonPattern, '$1"$SECRET"')
     .replaceAll(authorizationPattern, '$1$TOKEN')
     .replaceAll(tokenPattern, '$TOKEN');
