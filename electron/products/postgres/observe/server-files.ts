@@ -3,6 +3,7 @@ import { readFreeBytes } from '../../../engines/nodes/free-space.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import { getWalFolder } from '../commands.ts';
+import { tryRead } from '../../../core/recipes/losses.ts';
 
 /** The timeout for reading a file. */
 const readTimeoutMs = 3000;
@@ -22,9 +23,12 @@ export async function readServerFile(sockets: NodeSockets, path: string): Promis
 
 /** Whether PostgreSQL's data directory has this file, or null if it cannot be read. */
 export async function hasDataFile(sockets: NodeSockets, dataFolder: string, file: string): Promise<boolean | null> {
-  const text = await readServerFile(sockets, `${dataFolder}/${file}`);
-  const isUnreadable = text === undefined;
-  return isUnreadable ? null : text !== null;
+  const path = `${dataFolder}/${file}`;
+  const text = await readServerFile(sockets, path);
+  if (text !== undefined) return text !== null;
+  // The folder may have got another owner. Root comes second, because it lacks the right in the nodes of older labs.
+  const content = await tryRead(readNodeFile(sockets, `file:${path}`, readTimeoutMs * sockets.timeoutFactor));
+  return content === undefined ? null : content !== null;
 }
 
 /** How a server starts: as a primary, as a standby, or with a recovery from an archive that ends with a primary. */

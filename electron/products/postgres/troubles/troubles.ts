@@ -206,6 +206,15 @@ const standbyTroubles: readonly Trouble[] = [
       texts: ['default_transaction_read_only'],
     },
   ),
+  {
+    ...troubleOnStandby(
+      'data-owner',
+      'The data of a standby belongs to root',
+      `chown -R root ${postgresDataFolder}; ! systemctl restart postgresql@17-main`,
+      { code: 'replica/stopped', texts: ['has failed'] },
+    ),
+    mend: [{ on: 'follower', run: `chown -R postgres ${postgresDataFolder} && systemctl start postgresql@17-main` }],
+  },
   troubleOnStandby('no-source', 'A standby follows nobody', alterSystemScript("primary_conninfo = ''"), {
     code: 'replica/not-in-sync',
     texts: ['rejoin'],
