@@ -4,11 +4,14 @@ import { formatRoughDuration } from './duration.ts';
 /** The titles of the two kinds of evidence, in the app and on the command line. */
 export const evidenceTitles = { newLogLines: 'New in the logs', changes: 'Changed since the deploy' } as const;
 
-/** Says how often a kind of line was logged, e.g. `once`, `12 times in 2 min`. */
+/** Says how often and when a kind of line was logged, e.g. `once at 14:02:11`, `12 times in 2 min until 14:02:11`. */
 export function describeRepetition({ count, firstAt, lastAt }: NewLogLine): string {
-  if (count === 1) return 'once';
+  const time = new Date(lastAt).toLocaleTimeString('en-GB');
+  if (count === 1) return `once at ${time}`;
   // Some logs only have whole seconds.
-  return lastAt - firstAt < 1000 ? `${count} times` : `${count} times in ${formatRoughDuration(lastAt - firstAt)}`;
+  return lastAt - firstAt < 1000
+    ? `${count} times at ${time}`
+    : `${count} times in ${formatRoughDuration(lastAt - firstAt)} until ${time}`;
 }
 
 /** Describes a change in a few words, e.g. `mode 0700 → 0770`, `folder removed`. Null for a change of lines. */

@@ -2,13 +2,13 @@ import { expect, it } from 'vitest';
 import { wrongModeEvidence } from '../../../test/fakes/shared/evidence.ts';
 import { formatEvidence } from './evidence-lines.ts';
 
-it("prints each node's best line first, and a change that two nodes have once", () => {
+it("prints each node's lines together, and a change that two nodes have once", () => {
   expect(formatEvidence(wrongModeEvidence).map((line) => line.replace(/\d\d:\d\d:\d\d/, 'TIME'))).toEqual([
     '',
     'New in the logs:',
-    '  node-3, postgresql, 12 times in 2 min: FATAL:  data directory "/var/lib/postgresql/data" has invalid permissions',
-    '  node-2, postgresql, once: LOG:  standby disconnected',
-    '  node-3, patroni, 2 times: INFO: starting as a secondary',
+    '  node-3, postgresql, 12 times in 2 min until TIME: FATAL:  data directory "/var/lib/postgresql/data" has invalid permissions',
+    '  node-3, patroni, 2 times at TIME: INFO: starting as a secondary',
+    '  node-2, postgresql, once at TIME: LOG:  standby disconnected',
     '',
     'Changed since the deploy:',
     '  node-3 at TIME: /var/lib/postgresql/data, mode 0700 → 0770',

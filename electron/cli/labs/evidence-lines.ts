@@ -10,7 +10,8 @@ import {
 /** Formats the evidence for `quorate inspect`. Each section that has content begins with an empty line. */
 export function formatEvidence(evidence: readonly NodeEvidence[]): string[] {
   const { newLogLines, changes, gaps } = mergeEvidence(evidence);
-  const logLines = newLogLines.map(
+  const linesByNode = evidence.flatMap(({ node }) => newLogLines.filter(({ nodes }) => nodes[0] === node));
+  const logLines = linesByNode.map(
     (line) => `  ${line.nodes.join(', ')}, ${line.file}, ${describeRepetition(line)}: ${line.text.trim()}`,
   );
   const changeLines = changes.flatMap((change) => {

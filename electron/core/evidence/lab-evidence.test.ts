@@ -43,6 +43,7 @@ interface Situation {
   readonly stoppedNode?: string;
   readonly state?: LabView['state'];
   readonly isSettled?: boolean;
+  readonly joinedSecondsAgo?: Readonly<Record<string, number>>;
   readonly hasBaseline?: boolean;
   readonly changedSecondsAgo?: number;
 }
@@ -62,7 +63,10 @@ async function inspect(situation: Situation = {}): Promise<LabView> {
         timedOut: false,
       });
     },
-    copyFrom: () => Promise.resolve(hasBaseline ? Buffer.from(String(now - deployedSecondsAgo * 1000)) : null),
+    copyFrom: (id) =>
+      Promise.resolve(
+        hasBaseline ? Buffer.from(String(now - (situation.joinedSecondsAgo?.[id] ?? deployedSecondsAgo) * 1000)) : null,
+      ),
     copyTailFrom: async (id, _path, maxBytes) =>
       existsSync(join(folder, id)) ? readStreamTail(createReadStream(join(folder, id)), maxBytes) : null,
   };
@@ -134,6 +138,34 @@ describe('a node in trouble', () => {
     expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual(['shutting down', 'ready']);
   });
 
+  it('ranks a failure lower once its program has started again, and has no empty line', async () => {
+    write('node-2', 'ERROR: fatal mistake in the file', 42, 41, 40);
+    write('node-2', 'ready', 35);
+    write('node-2', 'the backup has failed', 2, 1);
+    write('node-2', '', 1);
+    expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual([
+      'the backup has failed',
+      'ERROR: fatal mistake in the file',
+      'ready',
+    ]);
+  });
+
+  it.each([
+    'The command was: sshpass -p hunter2 rsync a b || curl -u me:hunter2 -T a',
+    ">>> 'requirepas hunter2'",
+    'parameter "ssl_passphrase_command" changed to "echo hunter2"',
+  ])('masks the setting that a line repeats: %s', async (text) => {
+    write('node-2', text, 1);
+    expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual([expect.not.stringContaining('hunter2')]);
+  });
+
+  it('lacks what it logged while another node was replaced', async () => {
+    write('node-2', 'WARN: the peer was removed', 30);
+    write('node-2', 'shutting down', 2);
+    const view = await inspect({ warnings: [unexplained], joinedSecondsAgo: { 'node-3': 20 } });
+    expect(listTexts(view)).toEqual(['shutting down']);
+  });
+
   it('has the last words of a stopped node, even without a timestamp, and no secret', async () => {
     appendFileSync(join(folder, 'node-2'), 'panic: bad URL postgres://app:hunter2@db\n\tmain.go:12\n');
     expect(listTexts(await inspect({ stoppedNode: 'node-2' }))).toEqual(['panic: bad URL postgres://app:$PASSWORD@db']);
@@ -201,6 +233,13 @@ describe('a healthy lab', () => {
 
   it('gets it in the pause after a burst of retries', async () => {
     write('node-1', 'the backup has failed', 26, 25, 24, 23, 22, 21);
+    expect(await listQuotes()).toEqual(['the backup has failed']);
+  });
+
+  it('gets it after three even retries, although another node has reconnected since', async () => {
+    write('node-1', 'the backup has failed', 23, 22, 21);
+    write('node-2', 'ERROR: connection refused', 22);
+    write('node-2', 'started streaming', 19);
     expect(await listQuotes()).toEqual(['the backup has failed']);
   });
 

@@ -57,10 +57,12 @@ export function parseLogLines(
     .filter((line) => line.trim() !== '')
     .map((rawLine) => {
       const line = rawLine.length > maxLineLength ? `${rawLine.slice(0, maxLineLength)}…` : rawLine.trimEnd();
-      const [timePrefix = '', time = ''] = format.timestampPattern?.exec(line) ?? [];
+      // The space lets a pattern match a timestamp that nothing follows.
+      const [timePrefix = '', time = ''] = format.timestampPattern?.exec(`${line} `) ?? [];
       const at = parseTimestamp(time, modifiedAt);
       return { at, text: at === null ? line : line.slice(timePrefix.length) };
-    });
+    })
+    .filter((line) => line.text !== '');
   const fallback: LogTimeAndLevel = { level: 'info', at: splitLines.find(({ at }) => at !== null)?.at ?? modifiedAt };
   // In a format without timestamps, all lines get the default.
   let current = format.timestampPattern === undefined ? fallback : (previousLine ?? fallback);

@@ -68,22 +68,22 @@ export class LogEvidence implements EvidenceSource {
     const bystanders = running.filter((one) => !this.#troubledNodes.includes(one.node)).slice(0, maxBystanders);
     const troubled = running.filter((one) => this.#troubledNodes.includes(one.node));
     const readOwnLogs = async () => ({ gaps: await logs.poll(node), deployedAt: await logs.loadBaseline(node) });
-    const [{ gaps, deployedAt }] = await Promise.all([
+    const [{ gaps, deployedAt }, baselines] = await Promise.all([
       readOwnLogs(),
       // The other nodes only serve for comparison, so this node's lines are shown even if they cannot be read.
-      Promise.allSettled([
-        ...bystanders.map((one) => logs.poll(one)),
-        ...[...troubled, ...bystanders].map((one) => logs.loadBaseline(one)),
-      ]),
+      Promise.allSettled([...troubled, ...bystanders].map((one) => logs.loadBaseline(one))),
+      Promise.allSettled(bystanders.map((one) => logs.poll(one))),
     ]);
     if (deployedAt === null)
       return {
         gaps: [`What is new in the logs of ${node.node} is not known, because the end of its deploy was not recorded.`],
       };
     const healthyUntil = this.#healthyAt - detectionDelayMs;
+    // Until another node had joined or was upgraded, this one logged about Quorate's own work.
+    const joinTimes = baselines.map((result) => (result.status === 'fulfilled' ? (result.value ?? 0) : 0));
     const newLogLines = chooseTellingLines(logs.listKinds(node.node), {
       now: node.state === 'running' ? this.context.now() : (node.since ?? this.context.now()),
-      since: Math.max(deployedAt, healthyUntil),
+      since: Math.max(deployedAt, healthyUntil, ...joinTimes),
       isNew: (kind) => logs.isNew(kind),
       isCommon: ({ key }: KindTally) => bystanders.some((one) => logs.hasLogged(one.node, key)),
     });

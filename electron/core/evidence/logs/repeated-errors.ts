@@ -4,6 +4,8 @@ import type { KindTally } from './kind-tally.ts';
 /** An error *keeps repeating* once it has occurred at this many moments, over at least this time. */
 const minRepeats = 5;
 const minSpanMs = 3000;
+/** Fewer occurrences suffice if their intervals are so even that a program must be retrying. */
+const retryLoop = { minRepeats: 3, minGapMs: 500, maxJitterMs: 200 };
 /** Occurrences that are further apart than this are no series. */
 export const maxGapMs = 130_000;
 /** A program may retry in a short burst, and then pause for a minute before the next one. */
@@ -32,18 +34,28 @@ export function listRepeatedErrors(
     .filter((kind) => {
       const series =
         kind.isFailure && !kind.isHangUp ? getLastSeries(kind.times.filter((at) => at > since + aftermathMs)) : [];
-      if (!isLongEnough(series) || hasMissedTurn(kind, series, now)) return false;
+      if (!isLongEnough(kind, series) || hasMissedTurn(kind, series, now)) return false;
       const recoveredAt = Math.max(...lab.map((other) => findRecoveryTime(kind, series, other, other === own)));
-      return isLongEnough(series.filter((at) => at > recoveredAt));
+      return isLongEnough(
+        kind,
+        series.filter((at) => at > recoveredAt),
+      );
     })
     .toSorted((a, b) => b.weight - a.weight || a.firstAt - b.firstAt);
 }
 
 const listGaps = (times: readonly Millis[]) => times.slice(1).map((at, index) => at - (times[index] ?? at));
 const getSpanMs = (times: readonly Millis[]) => (times.at(-1) ?? 0) - (times[0] ?? 0);
-const isLongEnough = (times: readonly Millis[]) => times.length >= minRepeats && getSpanMs(times) >= minSpanMs;
 const getLastSeries = (times: readonly Millis[]) =>
   times.slice(listGaps(times).findLastIndex((gapMs) => gapMs > maxGapMs) + 1);
+
+function isLongEnough({ isProbed }: KindTally, times: readonly Millis[]): boolean {
+  if (times.length >= minRepeats && getSpanMs(times) >= minSpanMs) return true;
+  if (isProbed || times.length < retryLoop.minRepeats) return false;
+  const gapsMs = listGaps(times);
+  const shortestMs = Math.min(...gapsMs);
+  return shortestMs >= retryLoop.minGapMs && Math.max(...gapsMs) - shortestMs <= retryLoop.maxJitterMs;
+}
 
 function hasMissedTurn({ isProbed, count }: KindTally, series: readonly Millis[], now: Millis): boolean {
   const silenceMs = now - (series.at(-1) ?? 0);
@@ -55,8 +67,7 @@ function hasMissedTurn({ isProbed, count }: KindTally, series: readonly Millis[]
 /** Returns when a node last did something that may have ended a series of errors. Zero if it did nothing. */
 function findRecoveryTime(error: KindTally, series: readonly Millis[], node: NodeKinds, isOwn: boolean): Millis {
   const [firstAt = 0, lastAt = 0] = [series[0], series.at(-1)];
-  const hasFailedToo = node.kinds.some(({ isFailure, latestLine }) => isFailure && latestLine.at >= firstAt);
-  if (!isOwn && !error.isProbed && !hasFailedToo) return node.startedAt;
+  if (!isOwn && !error.isProbed) return node.startedAt;
   // What has happened several times without ending the errors is a part of their cycle, such as a worker's restart.
   const isPartOfCycle = ({ times }: KindTally) => times.filter((at) => at >= firstAt && at <= lastAt).length >= 3;
   const recoveries = node.kinds.filter((kind) => kind.isRecovery && !isPartOfCycle(kind));

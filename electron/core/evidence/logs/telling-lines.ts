@@ -10,6 +10,8 @@ const maxLines = 5;
 const maxTextLength = 500;
 /** A failure is over once it has not recurred for this long, and its log has since reported that something works. */
 const overAfterMs = 120_000;
+/** Before it counts as over, such a failure ranks lower from this time on. */
+const fadesAfterMs = 20_000;
 
 /** What is known about a node, beside its logs. */
 export interface Circumstances {
@@ -34,14 +36,15 @@ export function formatLineText({ text }: Pick<LogLine, 'text'>): string {
 export function chooseTellingLines(kinds: readonly KindTally[], circumstances: Circumstances): readonly NewLogLine[] {
   const { now, since, isNew, isCommon } = circumstances;
   const recoveries = kinds.filter(({ isRecovery }) => isRecovery).map(({ latestLine }) => latestLine);
-  const isOver = ({ latestLine: { at, file } }: KindTally) =>
-    at < since || (now - at > overAfterMs && recoveries.some((line) => line.file === file && line.at > at + 1000));
+  const hasRecovered = ({ latestLine: { at, file } }: KindTally, silenceMs: number) =>
+    now - at > silenceMs && recoveries.some((line) => line.file === file && line.at > at + 1000);
+  const isOver = (kind: KindTally) => kind.latestLine.at < since || hasRecovered(kind, overAfterMs);
   const isRoutine = (kind: KindTally) => kind.weight === 0 && isCommon(kind);
   const candidates = kinds.filter((kind) => isNew(kind) && !isOver(kind) && !isRoutine(kind));
   const getScore = (kind: KindTally) => {
     const repetition = Math.min(1.5, Math.log2(kind.count) / 3);
     const age = Math.min(3, Math.log2(1 + Math.max(0, now - kind.latestLine.at) / 60_000));
-    return kind.weight + repetition - age - (isCommon(kind) ? 1 : 0);
+    return kind.weight + repetition - age - (isCommon(kind) ? 1 : 0) - (hasRecovered(kind, fadesAfterMs) ? 2 : 0);
   };
   return (
     candidates
