@@ -12,6 +12,8 @@ export interface NewLogLine {
   readonly count: number;
   readonly firstAt: Millis;
   readonly lastAt: Millis;
+  /** Set if the line has stopped recurring, and its log has since reported that something works. */
+  readonly hasEnded?: true;
 }
 
 /** One difference between a file or folder of a node, and its state after the deploy. */

@@ -197,6 +197,14 @@ describe('a node in trouble', () => {
     expect((await inspect({ warnings: [unexplained], state: 'forming' })).evidence).toBeUndefined();
   });
 
+  it('supplies no quote of a failure that has ended, nor an old one for a failing connection', async () => {
+    write('node-2', 'ERROR: no such socket', 15, 14, 13);
+    write('node-2', 'connected', 10);
+    write('node-3', 'ERROR: invalid rule', 40);
+    const { warnings } = await inspect({ warnings: [unexplained, { ...unexplained, node: 'node-3', peers: [] }] });
+    expect(warnings.map(({ quote }) => quote)).toEqual([undefined, undefined]);
+  });
+
   it('supplies a quote only where the cause is unknown, and no better quote exists', async () => {
     write('node-2', 'ERROR: permission denied', 2);
     const quote = (text: string) => ({ node: 'node-2', text, log: { file: 'server', at: 1 } });

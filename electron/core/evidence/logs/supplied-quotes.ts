@@ -6,6 +6,7 @@ import { getLineKind, getLineTraits } from './line-kind.ts';
 
 /** The weight of a failure that is more than a complaint about a connection; see `LineTraits.weight`. */
 const minWeight = 2.5;
+const maxRetryGapMs = 20_000;
 
 const weigh = (text: string, level: NewLogLine['level']): number =>
   getLineTraits({ text, level, at: 0, node: '', file: '' }).weight;
@@ -31,8 +32,8 @@ export class SuppliedQuotes {
   }
 }
 
-function findBetterLine(warning: Warning, { evidence = [], nodes }: LabView): NewLogLine | undefined {
-  const { node, quote, message, isCauseUnknown, informational } = warning;
+function findBetterLine(warning: Warning, { evidence = [], nodes, at }: LabView): NewLogLine | undefined {
+  const { node, quote, message, isCauseUnknown, informational, peers } = warning;
   // What a client was told is what the warning is about.
   if (isCauseUnknown !== true || informational === true || (quote !== undefined && quote.log === undefined))
     return undefined;
@@ -41,7 +42,12 @@ function findBetterLine(warning: Warning, { evidence = [], nodes }: LabView): Ne
     const named = nodes.filter(({ addresses }) => addresses.some(({ address }) => mentions(text, address)));
     return named.length > 0 && named.every(({ name }) => name !== node && !mentions(message, name));
   };
-  const line = evidence.find((one) => one.node === node)?.newLogLines.find((one) => !isAboutOthers(one));
+  // A program that cannot connect keeps trying, so the line with its reason recurs.
+  const isPast = ({ hasEnded, lastAt }: NewLogLine) =>
+    hasEnded === true || (peers !== undefined && at - lastAt > maxRetryGapMs);
+  const line = evidence
+    .find((one) => one.node === node)
+    ?.newLogLines.find((one) => !isAboutOthers(one) && !isPast(one));
   if (line === undefined || weigh(line.text, line.level) < minWeight) return undefined;
   return quote === undefined || weigh(line.text, line.level) > weigh(quote.text, 'error') ? line : undefined;
 }

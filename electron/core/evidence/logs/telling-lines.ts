@@ -52,9 +52,12 @@ export function chooseTellingLines(kinds: readonly KindTally[], circumstances: C
       // Of several failures in a row, the first tends to cause the others.
       .toSorted((a, b) => b.score - a.score || a.kind.firstAt - b.kind.firstAt)
       .slice(0, maxLines)
-      .map(({ kind: { latestLine, count, firstAt } }) => {
+      .map(({ kind }): NewLogLine => {
+        const { latestLine, count, firstAt } = kind;
         const { file, level, at: lastAt } = latestLine;
-        return { file, text: formatLineText(latestLine), level, count, firstAt, lastAt };
+        const meanGapMs = (lastAt - firstAt) / Math.max(1, kind.times.length - 1);
+        const hasEnded = hasRecovered(kind, 2 * meanGapMs);
+        return { file, text: formatLineText(latestLine), level, count, firstAt, lastAt, ...(hasEnded && { hasEnded }) };
       })
   );
 }
