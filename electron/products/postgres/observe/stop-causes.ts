@@ -117,6 +117,10 @@ export function adviseOnStoppedServer({
         ),
     },
     {
+      pattern: /cannot open directory .*Permission denied/,
+      advice: () => repairThenStart(`The user postgres cannot read ${dataFolder}. Correct its owner and its mode.`),
+    },
+    {
       pattern: /data directory ".*" has invalid permissions/,
       advice: () =>
         runThenStart('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),

@@ -80,12 +80,19 @@ export class StopReasonFinder {
     const { exec, node, now } = this.options;
     this.#configCheckedAt = now();
     try {
-      const { exitCode, stderr } = await exec(checkConfigCommand);
-      const errorLine = /(?:LOG|FATAL): {2}.*/.exec(stderr)?.[0];
-      this.#configError = exitCode === 0 || errorLine === undefined ? null : { node, text: errorLine };
+      const { exitCode, stdout, stderr } = await exec(checkConfigCommand);
+      const errorLine =
+        exitCode === 0 ? await this.#findAccessError(stdout.trim()) : /(?:LOG|FATAL): {2}.*/.exec(stderr)?.[0];
+      this.#configError = errorLine === undefined ? null : { node, text: errorLine };
     } catch (error) {
       // The node has stopped in the meantime, which the view shows anyway.
       if (!(error instanceof LabError)) throw error;
     }
+  }
+
+  /** Debian's `pg_ctlcluster` refuses a data folder with another owner before the server could log anything. */
+  async #findAccessError(dataFolder: string): Promise<string | undefined> {
+    const { stderr } = await this.options.exec(['runuser', '-u', 'postgres', '--', 'ls', dataFolder]);
+    return /.*Permission denied/.exec(stderr)?.[0];
   }
 }

@@ -210,7 +210,7 @@ const standbyTroubles: readonly Trouble[] = [
     ...troubleOnStandby(
       'data-owner',
       'The data of a standby belongs to root',
-      `chown -R root ${postgresDataFolder}; ! systemctl restart postgresql@17-main`,
+      `systemctl stop postgresql && chown -R root ${postgresDataFolder}`,
       { code: 'replica/stopped', texts: ['has failed'] },
     ),
     mend: [{ on: 'follower', run: `chown -R postgres ${postgresDataFolder} && systemctl start postgresql@17-main` }],
