@@ -281,6 +281,8 @@ causes:
     repair: remove-member
   - pattern: [error converting YAML, error unmarshaling]
     sentence: /etc/etcd.yaml has a mistake. Correct it, and etcd starts again.
+  - pattern: 'tls: certificate required'
+    sentence: etcd asks its clients for a certificate. Export ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY in /etc/default/etcdctl on each node.
   - pattern: Failed to connect to * port
     sentence: Nothing listens on that address. Check listen-client-urls in /etc/etcd.yaml, and restart etcd.
 

@@ -16,6 +16,7 @@ import { requestFromPeer } from './peer-session.ts';
 import { parseTransactResults } from './canary-rows.ts';
 import type { TlsFiles } from './tls-files.ts';
 import { findMismatchedRemote, formatSetRemotesCommand, remoteKeys } from './remote-settings.ts';
+import { splitRemotes } from '../observe/routes/endpoints.ts';
 
 /** How long a successful TLS probe stays valid before it is repeated, by what it tests. */
 const successValidityMs = { leader: { nb: 9000, sb: 19_000 }, follower: 59_000, clientCertificate: 600_000 } as const;
@@ -144,7 +145,12 @@ export function createOvsdbProbe(
       /(?:tcp|ssl):([\d.]+):\d+/g,
       (remote, host: string) => getServerAddress?.(lab.nodes.findNameByAddress(host) ?? '') ?? remote,
     );
-    const command = formatSetRemotesCommand(id, correctedRemotes);
+    // A list that lacks a server of a cluster would need a second repair.
+    const servers = hasElections(database) ? lab.nodes.names.flatMap((name) => getServerAddress?.(name) ?? []) : [];
+    const command = formatSetRemotesCommand(
+      id,
+      [...new Set([...splitRemotes(correctedRemotes), ...servers])].join(','),
+    );
     const cause = `${remoteKeys[id]} on ${formatList(clientNodes)} has ${address}, but the server listens for clients on ${getServerAddress?.(node)}.`;
     return advise(labName, `${cause} Set it${clientNodes.length > 1 ? ' on each' : ''}`, {
       do: 'type',

@@ -39,7 +39,7 @@ test('a lost quorum comes with the action that brings back each voter', () => {
   });
   expect(lost('frozen')?.fix).toBe('Resume node-1 · Resume node-3');
   expect(lost('unknown')?.fix).toBe('Restart node-1 · Restart node-3');
-  expect(lost('candidate', 'cut')?.fix).toBe('Restart node-1 · Reconnect node-3 to the others');
+  expect(lost('candidate', 'cut')?.fix).toBe('Restart node-1 · Find out why node-3 does not reach the others');
 });
 
 test('a server that cannot vote is named, with the repair', () => {

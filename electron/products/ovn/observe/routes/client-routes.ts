@@ -81,7 +81,7 @@ export class ClientRoutes {
   /** Returns the `clientAddress` of a node's server. */
   getServerAddress(id: DatabaseId, node: string): string | undefined {
     const database = this.#databases.find((one) => one.id === id);
-    return database?.replicas.find((replica) => replica.node === node)?.clientAddress;
+    return database?.replicas.find((replica) => replica.node === node && replica.kind !== 'none')?.clientAddress;
   }
 
   /** Resolves a client's remotes to the nodes whose servers they reach. Returns null if that cannot be determined. */
