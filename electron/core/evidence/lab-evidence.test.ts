@@ -251,6 +251,15 @@ describe('a healthy lab', () => {
     expect(await listQuotes()).toEqual(['the backup has failed']);
   });
 
+  it('gets it for a flood of an error that the deploy logged once', async () => {
+    write(
+      'node-1',
+      'ERROR: cannot read 10.0.0.1:5, will create it',
+      ...Array.from({ length: 5000 }, (_, index) => 5 - index / 1000),
+    );
+    expect(await listQuotes()).toEqual(['ERROR: cannot read 10.0.0.1:5, will create it']);
+  });
+
   it('gets it if a worker is restarted between the errors', async () => {
     for (const seconds of steadily) {
       write('node-1', 'ERROR: duplicate key', seconds);

@@ -8,6 +8,7 @@ export const maxKindsPerNode = 1000;
 const maxTimes = 32;
 /** Occurrences this close together count as one moment, so that a flood does not push out all earlier times. */
 const sameMomentMs = 250;
+const minFloodLines = 200;
 
 /** The occurrences of one kind of line in one log of a node. */
 export interface KindTally extends LineTraits {
@@ -15,6 +16,8 @@ export interface KindTally extends LineTraits {
   readonly key: string;
   readonly latestLine: LogLine;
   readonly count: number;
+  /** How many of the latest occurrences have followed each other without a pause. */
+  readonly burstCount: number;
   readonly firstAt: Millis;
   /** The latest moments at which it occurred, oldest first. */
   readonly times: readonly Millis[];
@@ -22,6 +25,9 @@ export interface KindTally extends LineTraits {
 
 /** Returns the key of a line's {@link KindTally}. */
 export const getKindKey = ({ file, text }: Pick<LogLine, 'file' | 'text'>): string => `${file} ${getLineKind(text)}`;
+
+/** Whether a failure comes so fast that no healthy lab logs it like that, and one read only spans a moment of it. */
+export const isFlood = ({ isFailure, burstCount }: KindTally): boolean => isFailure && burstCount >= minFloodLines;
 
 /** Counts the lines of one node by their kinds, in bounded memory. */
 export class KindTallies {
@@ -45,7 +51,9 @@ export class KindTallies {
       const earlier = this.#tallyByKey.get(key) ?? { ...getLineTraits(line), count: 0, firstAt: line.at, times: [] };
       const isNewMoment = line.at - (earlier.times.at(-1) ?? -Infinity) >= sameMomentMs;
       const times = isNewMoment ? [...earlier.times.slice(1 - maxTimes), line.at] : earlier.times;
-      this.#tallyByKey.set(key, { ...earlier, key, latestLine: line, count: earlier.count + 1, times });
+      const continuesBurst = 'latestLine' in earlier && line.at - earlier.latestLine.at < sameMomentMs;
+      const burstCount = continuesBurst ? earlier.burstCount + 1 : 1;
+      this.#tallyByKey.set(key, { ...earlier, key, burstCount, latestLine: line, count: earlier.count + 1, times });
       changedKeys.add(key);
     }
     if (this.#tallyByKey.size > maxKindsPerNode) {

@@ -4,7 +4,7 @@ import type { NodeAccess } from '../../../engines/node-access.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
 import { readBaselineTime } from '../changes/baseline-file.ts';
 import { dateUntimedLines, readKindsUntil } from './baseline-kinds.ts';
-import { KindTallies, type KindTally } from './kind-tally.ts';
+import { isFlood, KindTallies, type KindTally } from './kind-tally.ts';
 import { listLogsOfRunningNode } from './node-files.ts';
 import { NodeLogReader } from './node-log-reader.ts';
 
@@ -94,9 +94,9 @@ export class LabLogs {
     return this.#logsByNode.get(node)?.tallies.has(key) === true;
   }
 
-  /** Whether a kind is missing from the parts of the baseline that are loaded. */
-  isNew({ key }: KindTally): boolean {
-    return !this.#baselineKeys.has(key);
+  /** Whether a kind is missing from the parts of the baseline that are loaded, or floods its log. */
+  isNew(kind: KindTally): boolean {
+    return !this.#baselineKeys.has(kind.key) || isFlood(kind);
   }
 
   async #readBaseline(node: FoundNode, tallies: KindTallies): Promise<Millis | null> {

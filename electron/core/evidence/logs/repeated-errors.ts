@@ -1,5 +1,5 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
-import type { KindTally } from './kind-tally.ts';
+import { isFlood, type KindTally } from './kind-tally.ts';
 
 /** An error *keeps repeating* once it has occurred at this many moments, over at least this time. */
 const minRepeats = 5;
@@ -49,9 +49,10 @@ const getSpanMs = (times: readonly Millis[]) => (times.at(-1) ?? 0) - (times[0] 
 const getLastSeries = (times: readonly Millis[]) =>
   times.slice(listGaps(times).findLastIndex((gapMs) => gapMs > maxGapMs) + 1);
 
-function isLongEnough({ isProbed }: KindTally, times: readonly Millis[]): boolean {
+function isLongEnough(kind: KindTally, times: readonly Millis[]): boolean {
+  if (isFlood(kind) && times.length > 1) return true;
   if (times.length >= minRepeats && getSpanMs(times) >= minSpanMs) return true;
-  if (isProbed || times.length < retryLoop.minRepeats) return false;
+  if (kind.isProbed || times.length < retryLoop.minRepeats) return false;
   const gapsMs = listGaps(times);
   const shortestMs = Math.min(...gapsMs);
   return shortestMs >= retryLoop.minGapMs && Math.max(...gapsMs) - shortestMs <= retryLoop.maxJitterMs;
