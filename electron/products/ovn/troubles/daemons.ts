@@ -140,6 +140,12 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
         look: 'Compare the ends of the tunnels in `ovn-sbctl show` with the addresses of the nodes.',
       },
     },
+    chassisTrouble(
+      'taken-encap-ip',
+      'A chassis has the ovn-encap-ip of another',
+      setExternalId('ovn-encap-ip=${QUORATE_UNDERLAY%.*}.${otherAddress##*.}'),
+      'has the tunnel address of',
+    ),
     {
       ...chassisTrouble(
         'wrong-remote',

@@ -57,6 +57,8 @@ export type ChassisProblem =
   | { readonly kind: 'unregistered' }
   // Its tunnel settings are missing or invalid.
   | { readonly kind: 'unconfigured' }
+  // Its tunnels have the address of the chassis on `owner`.
+  | { readonly kind: 'taken-address'; readonly owner: string }
   // It runs an older release than northd.
   | { readonly kind: 'older' }
   // It programs a bridge other than br-int.
@@ -111,6 +113,12 @@ export function explainChassis(
       return {
         message: `ovn-controller on ${node} lacks the settings of its tunnels. ${staleFlowsEffect}`,
         ...quoteControllerLog([/Need to specify/, /Unknown encap|No supported encaps/]),
+        ...suggestEncapRepair(context, node),
+      };
+    case 'taken-address':
+      return {
+        message: `ovn-controller on ${node} has the tunnel address of ${problem.owner}, which OVN SB allows only once.`,
+        ...quoteControllerLog(commitLogPatterns),
         ...suggestEncapRepair(context, node),
       };
     case 'other-bridge':

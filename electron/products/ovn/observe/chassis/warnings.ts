@@ -100,6 +100,12 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
   const lacksTunnelSettings =
     settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? ''));
   if (lacksTunnelSettings) return { kind: 'unconfigured' };
+  const tunnelAddresses = settings?.get('ovn-encap-ip')?.split(',') ?? [];
+  const owner = context.allChassis.find(
+    ({ node, underlayAddress }) =>
+      node !== chassis.node && underlayAddress !== null && tunnelAddresses.includes(underlayAddress),
+  );
+  if (owner !== undefined) return { kind: 'taken-address', owner: owner.node };
   if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { kind: 'other-bridge' };
   if (!isRegistered) return { kind: 'unregistered' };
   return laggingCfg === null ? null : { kind: 'behind', confirmedCfg: laggingCfg };
@@ -112,7 +118,7 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
 function getDebounceKind({ kind }: ChassisProblem): Parameters<IsDue>[1] {
   if (kind === 'paused' || kind === 'frozen' || kind === 'other-version' || kind === 'older' || kind === 'other-bridge')
     return 'certain';
-  if (kind === 'stopped' || kind === 'failing' || kind === 'no-bridge' || kind === 'unconfigured') return 'absent';
+  if (['stopped', 'failing', 'no-bridge', 'unconfigured', 'taken-address'].includes(kind)) return 'absent';
   return kind === 'silent' ? 'busy' : 'slow';
 }
 
