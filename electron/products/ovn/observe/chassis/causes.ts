@@ -1,5 +1,5 @@
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { adviseUnknownCause, explainError } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import {
   commitLogPatterns,
   connectionLogPatterns,
@@ -78,9 +78,6 @@ const effectsByDaemon = {
 /**
  * Returns the warning for a problem of a chassis: its message, a quote from a log, and a repair if the cause is
  * recognised.
- * Most cases spread two parts. The first is the quote, with a default `fix` which says that the cause is not known. The
- * second is a repair, whose `fix` replaces that default. A `suggest…Repair` function returns null if it finds no wrong
- * setting, and the default then stays.
  */
 export function explainChassis(
   context: ChassisContext,
@@ -89,8 +86,10 @@ export function explainChassis(
 ): Advice & { readonly message: string } {
   const { labName, labNodes, daemons, findQuote } = context;
   const { node } = chassis;
-  const quoteControllerLog = (patterns: readonly RegExp[]) =>
-    explainError(findQuote(node, daemons.controller.log, patterns), /* known causes */ []);
+  const quoteAndAdvise = (patterns: readonly RegExp[], repair: Advice | null): Advice => {
+    const quote = findQuote(node, daemons.controller.log, patterns);
+    return { ...(repair ?? adviseUnknownCause()), ...(quote !== null && { quote }) };
+  };
   switch (problem.kind) {
     case 'paused':
       return {
@@ -100,26 +99,25 @@ export function explainChassis(
     case 'disconnected':
       return {
         message: `ovn-controller on ${node} is not connected to OVN SB. ${staleFlowsEffect}`,
-        ...quoteControllerLog(connectionLogPatterns),
-        ...suggestRemoteRepair(context, chassis),
+        ...quoteAndAdvise(connectionLogPatterns, suggestRemoteRepair(context, chassis)),
       };
     case 'unregistered':
       return {
         message: `${node} is not registered as a chassis in OVN SB.`,
-        ...quoteControllerLog(commitLogPatterns),
-        ...(suggestSystemIdRepair(labName, chassis) ?? suggestEncapRepair(context, node)),
+        ...quoteAndAdvise(
+          commitLogPatterns,
+          suggestSystemIdRepair(labName, chassis) ?? suggestEncapRepair(context, node),
+        ),
       };
     case 'unconfigured':
       return {
         message: `ovn-controller on ${node} lacks the settings of its tunnels. ${staleFlowsEffect}`,
-        ...quoteControllerLog([/Need to specify/, /Unknown encap|No supported encaps/]),
-        ...suggestEncapRepair(context, node),
+        ...quoteAndAdvise([/Need to specify/, /Unknown encap|No supported encaps/], suggestEncapRepair(context, node)),
       };
     case 'taken-address':
       return {
         message: `ovn-controller on ${node} has the tunnel address of ${problem.owner}, which OVN SB allows only once.`,
-        ...quoteControllerLog(commitLogPatterns),
-        ...suggestEncapRepair(context, node),
+        ...quoteAndAdvise(commitLogPatterns, suggestEncapRepair(context, node)),
       };
     case 'other-bridge':
       return {
@@ -129,8 +127,10 @@ export function explainChassis(
     case 'behind':
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.confirmedCfg}, behind that of OVN SB.`,
-        ...quoteControllerLog([/mismatch with northd version/, ...commitLogPatterns, /\|rconn\b.*\|WARN\|/]),
-        ...suggestRemoteRepair(context, chassis),
+        ...quoteAndAdvise(
+          [/mismatch with northd version/, ...commitLogPatterns, /\|rconn\b.*\|WARN\|/],
+          suggestRemoteRepair(context, chassis),
+        ),
       };
     case 'other-version':
       return {
@@ -148,8 +148,7 @@ export function explainChassis(
     case 'older':
       return {
         message: `ovn-controller on ${node} has ${chassis.version}, which is older than northd. It drops the flows that it cannot parse, so its workloads can lose traffic.`,
-        ...quoteControllerLog([/error parsing (?:actions|match)/]),
-        ...upgradeAdvice(labName, 'Upgrade it', node, 'chassis'),
+        ...quoteAndAdvise([/error parsing (?:actions|match)/], upgradeAdvice(labName, 'Upgrade it', node, 'chassis')),
       };
     case 'no-bridge':
       return {

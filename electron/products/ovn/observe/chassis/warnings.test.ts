@@ -122,3 +122,10 @@ test.each<[string, Lab]>([
 ])('there is no warning about %s', (_what, lab) => {
   expect(firstWarnings(lab, 0)).toBeNull();
 });
+
+test('a wrong setting is a known cause, so that the evidence does not replace its quote', () => {
+  const third = { fault: disconnected, settings: settingsWith({ 'ovn-remote': 'tcp:127.0.0.1:1' }) };
+  const [warning] = firstWarnings({ third }, 0)!.found;
+  expect(warning).toMatchObject({ quote, remedies: [{ do: 'type' }] });
+  expect(warning?.isCauseUnknown).toBeUndefined();
+});

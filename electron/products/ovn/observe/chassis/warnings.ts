@@ -102,8 +102,10 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
   if (lacksTunnelSettings) return { kind: 'unconfigured' };
   const tunnelAddresses = settings?.get('ovn-encap-ip')?.split(',') ?? [];
   const owner = context.allChassis.find(
-    ({ node, underlayAddress }) =>
-      node !== chassis.node && underlayAddress !== null && tunnelAddresses.includes(underlayAddress),
+    ({ underlayAddress }) =>
+      underlayAddress !== chassis.underlayAddress &&
+      underlayAddress !== null &&
+      tunnelAddresses.includes(underlayAddress),
   );
   if (owner !== undefined) return { kind: 'taken-address', owner: owner.node };
   if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { kind: 'other-bridge' };
