@@ -184,3 +184,12 @@ it('advises nothing that needs a quorum or a container, if the containers of the
   expect(text).toBe('raft has no quorum');
   expect(JSON.stringify([repairs, warnings])).not.toMatch(/member re|Restart/);
 });
+
+it('does not explain a disabled service by an error from long before it stopped', async () => {
+  const lab = new StatusLab(raft());
+  lab.says = (_, n) => (n === 3 ? { role: 'none' } : buildRaftStatus(n, 1));
+  lab.services = 'down: /etc/service/raft: 10s; run: log: (pid 9) 10s';
+  lab.log = logged('crc mismatch', 60_000);
+  const { warnings } = await shown(lab);
+  expect(warnings).toMatchObject([{ code: 'replica/lost', fix: expect.stringContaining('systemctl enable raft') }]);
+});

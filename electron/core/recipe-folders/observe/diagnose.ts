@@ -126,17 +126,18 @@ const matchesCause = ({ pattern: patterns }: FileCause, text: string) =>
   patterns.some((pattern) => containsPattern(text, pattern));
 
 /**
- * Lists the log lines that may explain a symptom: those that are recent, from the service's current start, and from the
+ * Lists the log lines that may explain a symptom: those that are recent, from the service's current state, and from the
  * time of the problem.
  */
 function listRecentLines({ serviceReport, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
   if (serviceReport === null) return [];
   const serviceState = serviceReport.services.get(service ?? '');
-  const runsWithoutCrashing = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
-  // The uptime is rounded down, so add a second.
-  const currentStartAt = runsWithoutCrashing ? serviceReport.at - (serviceState.secondsInState + 1) * 1000 : 0;
+  const isSteady = serviceState !== undefined && !serviceState.isCrashing;
+  // The time in a state is rounded down to seconds. A service that is down has logged its reason before that time.
+  const marginMs = 1000 + (serviceState?.pid === null ? exitReasonWindowMs : 0);
+  const stateSince = isSteady ? serviceReport.at - serviceState.secondsInState * 1000 - marginMs : 0;
   // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
-  const since = Math.max(serviceReport.at - maxLogAgeMs, currentStartAt, (lastHealthyAt ?? 0) - 5000);
+  const since = Math.max(serviceReport.at - maxLogAgeMs, stateSince, (lastHealthyAt ?? 0) - 5000);
   return serviceReport.logLines.filter(({ at }) => at >= since);
 }
 

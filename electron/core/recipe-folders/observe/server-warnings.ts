@@ -116,12 +116,18 @@ function diagnoseMembership(
   const hasLostReplica = hasFinishedSetup === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
   // Call `collectSymptom` even before the warning is due, because it starts polling the node's logs.
-  const knownAdvice = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
+  const symptom = facts.collectSymptom(node);
   if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
+  const service = symptom.serviceReport?.services.get(symptom.service ?? '');
+  // Many status scripts take a disabled service for one that was never set up.
+  const enableHint =
+    service?.pid === null && !service.isCrashing
+      ? `If its service was only disabled, run \`systemctl enable ${symptom.service ?? ''}\` there. `
+      : '';
   return {
     code: 'replica/lost',
     message: `${database.short} is no longer set up on ${node}.`,
-    ...(knownAdvice ?? replaceAdvice),
+    ...(causeMatcher.findKnownAdvice(symptom) ?? { ...replaceAdvice, fix: `${enableHint}${replaceAdvice.fix ?? ''}` }),
   };
 }
 
