@@ -51,6 +51,7 @@ function buildServiceTroubles(name: string): readonly Trouble[] {
     challenge: {
       level: 'medium',
       look: `See whether ${name} stays up on $follower, and what it logs. It is started by ${script}.`,
+      repairCheck: `systemctl is-active ${name}`,
     },
     leavesNoTrace: true,
   };

@@ -15,6 +15,7 @@ import type { ChallengeSetUp, LabRedundancy } from './record.ts';
 import { describeLostRedundancy } from './redundancy.ts';
 import { listAllowedLosses, testLosses } from './survival.ts';
 import type { ChallengeRecipe } from './challenge-recipe.ts';
+import { describeWorkaround } from './workarounds.ts';
 
 /**
  * How long the check waits for a recent repair to take effect. It is long enough for the headline to become steady,
@@ -103,7 +104,11 @@ async function judgeGoals(
   const unsteadyProblem = lab.isHeadlineStable ? null : 'The cluster has not come to rest yet.';
   const findings = {
     client: isSplit ? toFinding('Clients do not all write to the same copy.') : clientFinding,
-    margin: toFinding(describeFaultToleranceProblem() ?? unsteadyProblem),
+    margin: toFinding(
+      describeFaultToleranceProblem() ??
+        unsteadyProblem ??
+        (await describeWorkaround(challengeRecipe.troubles, lab, setUp)),
+    ),
     data,
   };
   const losses = listAllowedLosses(client, redundancyBefore);

@@ -141,6 +141,8 @@ export interface ChallengeSpec {
    * Never combine this trouble with another in one challenge, because the warning of one would hide that of the other.
    */
   readonly alone?: boolean;
+  /** A command that has to succeed on the trouble's nodes, because a workaround would hide the trouble's warning. */
+  readonly repairCheck?: Script;
   /** The model repair. Default: the trouble's `mend`, followed by the repairs that Quorate offers. */
   readonly solution?: readonly SolutionStep[] | null;
 }
