@@ -1,29 +1,24 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeSources } from './node-sources.ts';
-import type { ObservedLab, SourceOptions } from './observed-lab.ts';
+import type { SourceOptions } from './observed-lab.ts';
 import { PolledSource } from './polled-source.ts';
 import { findPrograms, readRunningPrograms, type RunningPrograms } from './running-programs.ts';
 
 const readTimeoutMs = 3000;
-const pollIntervalMs = 5000;
+/** Reading all of `/proc` is costly, and a probe that fails requests a poll anyway. */
+const pollIntervalsMs = { afterChange: 5000, steady: 30_000 };
 
 /** The minimum interval between two polls, however often they are requested. */
 const minPollIntervalMs = 500;
-
-/**
- * Polls what runs and listens in each node.
- * @param names the programs of interest. The observer reports a change if their processes or any listeners change
- */
-export const watchRunningPrograms = (lab: ObservedLab, names: readonly string[]): NodeSources<RunningProgramsSource> =>
-  lab.openSources((options) => new RunningProgramsSource(options, names));
 
 /** Polls the processes and listening sockets of one node. */
 export class RunningProgramsSource extends PolledSource {
   #running: RunningPrograms | null = null;
   #failure: string | null = null;
   #polledAt = 0;
+  #hasChanged = true;
   #isRefreshRequested = false;
 
+  /** @param names the programs of interest. A change of their processes, or of any listener, is reported */
   constructor(
     private readonly options: SourceOptions,
     private readonly names: readonly string[],
@@ -65,13 +60,14 @@ export class RunningProgramsSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    if (!this.#isRefreshRequested) return pollIntervalMs;
+    if (!this.#isRefreshRequested) return pollIntervalsMs[this.#hasChanged ? 'afterChange' : 'steady'];
     return Math.max(0, this.#polledAt + minPollIntervalMs - this.options.now());
   }
 
   protected afterPoll(): void {
     const running = this.#running;
     const programs = running && this.names.map((name) => findPrograms(running, name));
-    if (this.hasResultChanged(programs, running?.listeners, this.#failure)) this.options.onChange();
+    this.#hasChanged = this.hasResultChanged(programs, running?.listeners, this.#failure);
+    if (this.#hasChanged) this.options.onChange();
   }
 }

@@ -10,7 +10,7 @@ import { listRepeatedErrors, maxGapMs } from './repeated-errors.ts';
 import { formatLineText } from './telling-lines.ts';
 
 /** The pause between two checks: usually, and while a warning is shown, so that it ends soon after its error. */
-const intervalsMs = { quiet: 30_000, warned: 5000 };
+const intervalsMs = { quiet: 60_000, warned: 5000 };
 /** The most warnings of this kind in a lab. */
 const maxWarnings = 3;
 /** The most further nodes whose baseline is read. */
