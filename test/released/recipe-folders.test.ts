@@ -30,8 +30,14 @@ function filesOf(recipe: string, release = '19e4a0b2') {
   return { file, today: versions.findShipped(recipe)?.file ?? expect.fail('not shipped') };
 }
 
+/** Matches the lines with which a script unpacks its helper programs. */
+const unpackingPattern = /^programs=.*PERL5LIB=\$programs\n/s;
+
+const mapTexts = (file: RecipeFile, change: (text: string) => string) =>
+  JSON.parse(JSON.stringify(file), (_, value) => (typeof value === 'string' ? change(value) : value)) as RecipeFile;
+
 const withoutPrograms = (one: RecipeFile) => ({
-  ...one,
+  ...mapTexts(one, (text) => text.replace(unpackingPattern, '')),
   data: null,
   needs: [],
   services: one.services.map((service) => ({ ...service, run: '' })),
@@ -49,13 +55,15 @@ describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
     expect(filesOf(recipe).file.needs.map(({ need }) => need)).toEqual(recipe === 'patroni' ? ['other-users'] : []);
   });
 
-  it('needs none of the programs that its image lacks, apart from those that its services, status and data scripts bring along', () => {
+  it('needs none of the programs that its image lacks, apart from those that its scripts bring along', () => {
     const { file } = filesOf(recipe);
     const had = ['ask-valkey', 'primary-address'];
     const added = readdirSync(join(root, 'resources', 'recipes', recipe), { recursive: true, withFileTypes: true })
       .filter((one) => one.isFile() && !/^Dockerfile$|\.(md|yaml)$/.test(one.name) && !had.includes(one.name))
       .map(({ name }) => name);
-    const scripts = JSON.stringify(withoutPrograms(file));
+    const scripts = JSON.stringify(
+      withoutPrograms(mapTexts(file, (text) => (unpackingPattern.test(text) ? '' : text))),
+    );
     expect(added.filter((name) => scripts.includes(name))).toEqual([]);
   });
 
