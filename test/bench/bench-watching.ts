@@ -9,6 +9,7 @@ import { limit, type Result } from './measure.ts';
 import { usageOver } from './node-usage.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { openSubject, type Subject } from './subject.ts';
+import { waitForAll } from '../../electron/lib/wait-for-all.ts';
 
 const docker = new Docker();
 const kinds = ['ovn-raft', 'microovn', 'postgres', 'lxd', 'ovn-pacemaker'];
@@ -18,7 +19,9 @@ const kinds = ['ovn-raft', 'microovn', 'postgres', 'lxd', 'ovn-pacemaker'];
  */
 const usualTimes = { start: 20_000, sample: 60_000 };
 
-const labOf = (kind: string) => `bench-watch-${kind}`;
+/** The machine's speed drifts by more than the limit, so both versions run at the same time, each with its own labs. */
+const sides = ['ours', 'theirs'] as const;
+const labOf = (kind: string, side: (typeof sides)[number]) => `bench-${side}-${kind}`;
 
 /**
  * Compares the CPU use of an idle, observed lab with that under the version in `QUORATE_BENCH_OTHER`. Returns no
@@ -29,11 +32,13 @@ export async function benchWatching(): Promise<Result[]> {
   if (other === undefined) return [];
   const subject = await openSubject();
   try {
-    for (const recipe of kinds) await subject.deploy({ recipe, name: labOf(recipe) });
+    for (const recipe of kinds)
+      await waitForAll(sides.map((side) => subject.deploy({ recipe, name: labOf(recipe, side) })));
     await untilIdle();
-    const costs = (cli: string) => Promise.all(kinds.map((kind) => costOf(subject, cli, labOf(kind))));
-    const theirs = await costs(other);
-    const ours = await costs(join(import.meta.dirname, 'cli.js'));
+    const cliBySide = { ours: join(import.meta.dirname, 'cli.js'), theirs: other };
+    const [ours = [], theirs = []] = await Promise.all(
+      sides.map((side) => Promise.all(kinds.map((kind) => costOf(subject, cliBySide[side], labOf(kind, side))))),
+    );
     return kinds.map((kind, index) => {
       const [now = Number.NaN, before = Number.NaN] = [ours[index], theirs[index]];
       return limit({
@@ -46,7 +51,9 @@ export async function benchWatching(): Promise<Result[]> {
       });
     });
   } finally {
-    await Promise.all(kinds.map((kind) => subject.destroy(labOf(kind)))).finally(() => subject.close());
+    await Promise.all(sides.flatMap((side) => kinds.map((kind) => subject.destroy(labOf(kind, side))))).finally(() =>
+      subject.close(),
+    );
   }
 }
 
