@@ -133,6 +133,7 @@ export interface LabSummary {
     readonly outside?: true;
     /** The machine that the node runs on. Missing if the engine is a single machine. */
     readonly host?: string;
+    readonly zone?: string;
   }[];
   /** From the last observation. Empty if there was none. */
   readonly databases: readonly DatabaseView[];

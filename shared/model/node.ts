@@ -47,6 +47,8 @@ export interface NodeView {
   readonly id: string;
   /** The machine that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
   readonly host?: string;
+  /** The group of nodes that fail together with it, such as a rack or a site. Missing if it is in no zone. */
+  readonly zone?: string;
   readonly state: NodeState;
   /** When this state began. Null if the engine does not report it. */
   readonly since: Millis | null;

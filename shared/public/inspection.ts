@@ -143,6 +143,8 @@ export interface Verdict {
   readonly margin: number;
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
+  /** The zones with a running node whose loss, one at a time, would not stop writes. */
+  readonly expendableZones: readonly string[];
   /**
    * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
    * lose a node.

@@ -1,6 +1,5 @@
 import { hasStaleStandby } from './activity.ts';
 import { describeManualPromotion } from './activity-text.ts';
-import { evaluateRequirements } from './can-write.ts';
 import { describeFirstFault, describeLinkFault } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 import { describeLeftoverServers } from './leftovers.ts';
@@ -14,13 +13,15 @@ import {
 import { formatList, plural } from '../text/sentences.ts';
 import { describeImpairedServers, isCellHealthy, hasAllMembers, type StripCell } from './strip-cell.ts';
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
+import { advisePlacement } from './placement.ts';
+import { getGroupMargin } from './zones.ts';
 
 // The status icon and the background colour of a headline.
 const green = { mark: 'ok', background: 'none' } as const;
 const amber = { mark: 'warn', background: 'warn' } as const;
 
 /**
- * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The *margin* is
+ * Builds the headline of a lab whose clients can currently write: which nodes and zones it can lose. The *margin* is
  * the number of arbitrary members that can fail at once. A node is *expendable* if writes survive the loss of that node
  * alone. Otherwise its *obstacles* say why they would not. The first case that applies decides:
  * 1. "No redundancy": each database has one replica, and the lab has one node or is still forming.
@@ -42,7 +43,8 @@ export function buildMarginVerdict(
   const expendable = runningMembers.filter((_, index) => obstaclesByNode[index]?.length === 0);
   const auxiliaryNodes = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
   const margin = Math.min(computeMargin(requirements, auxiliaryNodes), Math.max(0, members.length - 1));
-  const marginFields = { expendable, margin };
+  const { suffix, zoneLimit, ...zoneFields } = getGroupMargin(lab, requirements);
+  const marginFields = { expendable, margin, ...zoneFields };
   const faultText = describeFirstFault(lab);
   const baseColour = faultText === null ? green : amber;
 
@@ -57,9 +59,10 @@ export function buildMarginVerdict(
   const obstacles = obstaclesByNode.flat();
   const detail = buildDetail(lab, cells, obstacles);
   if (margin > 0) {
-    const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${describeHostMargin(lab, requirements)}`;
+    const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${suffix}`;
     return {
       ...buildHeadlineFields(clause),
+      ...(zoneLimit !== undefined && { zoneLimit }),
       detail,
       ...(lab.databases.some(hasStaleStandby) ? amber : baseColour),
       ...marginFields,
@@ -156,16 +159,6 @@ function isLimitedByDesign(
   return areDatabasesSound && obstacles.every(isByDesign);
 }
 
-/** Says which hosts the lab can lose, as a suffix such as `, or host m2`. Empty if all nodes are on one machine. */
-function describeHostMargin({ nodes }: VerdictInput, requirements: readonly WriteRequirement[]): string {
-  const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))].toSorted();
-  if (hosts.length < 2) return '';
-  const listHostNodes = (host: string) => nodes.filter((node) => node.host === host).map(({ name }) => name);
-  const expendableHosts = hosts.filter((host) => evaluateRequirements(requirements, listHostNodes(host)).canWrite);
-  if (expendableHosts.length === 0) return ', but no host';
-  return expendableHosts.length === hosts.length ? ' or any 1 host' : `, or host ${formatList(expendableHosts, 'or')}`;
-}
-
 /**
  * Returns the headline's second line: the most important reason why the lab cannot lose more. The reasons are tried in
  * order of importance, and each is an empty string if it does not apply.
@@ -194,6 +187,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     describeLeftoverServers(lab.databases) ||
     describeLimitingFault(lab, obstacles) ||
     describeFirstFault(lab) ||
+    (obstacles.length === 0 && advisePlacement(lab)?.reason) ||
     describeStandbyVoters(lab, cells) ||
     describeEntryNodes(lab) ||
     describeManualPromotion(cells.filter(needsManualPromotion)) ||

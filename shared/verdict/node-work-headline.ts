@@ -21,7 +21,12 @@ export function adjustForNodeWork(lab: VerdictInput, verdict: Verdict): Verdict 
   if (isOtherNodeDown || hasOtherFault)
     return { ...verdict, detail: verdict.detail === '' ? text : `${verdict.detail} · ${text}`, healthy: false };
   if (verdict.mark === 'danger') return { ...verdict, detail: text, healthy: false };
-  const { clause, expendable, margin, databaseCells } = verdict;
+  const { clause, expendable, expendableZones, margin, databaseCells } = verdict;
   const detail = clause === undefined ? '' : `Meanwhile, the lab ${clause}`;
-  return { ...buildFormingVerdict(text, detail, databaseCells), expendable, margin };
+  return {
+    ...buildFormingVerdict(text, detail, databaseCells),
+    expendable,
+    margin,
+    ...(expendableZones && { expendableZones }),
+  };
 }

@@ -13,6 +13,8 @@ export interface VerdictSummary {
   readonly margin: number;
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
+  /** The zones with a running node whose loss, one at a time, would not stop writes. */
+  readonly expendableZones: readonly string[];
   /**
    * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
    * lose a node.
@@ -24,6 +26,6 @@ export interface VerdictSummary {
 export function summariseVerdict(lab: VerdictInput): VerdictSummary {
   // The current time only affects fields that are left out here.
   const now = 0;
-  const { text, detail, mark, margin, expendable, healthy } = computeVerdict(lab, now);
-  return { text, detail, mark, margin, expendable, healthy };
+  const { text, detail, mark, margin, expendable, expendableZones = [], healthy } = computeVerdict(lab, now);
+  return { text, detail, mark, margin, expendable, expendableZones, healthy };
 }

@@ -28,6 +28,10 @@ export interface Verdict {
   readonly databaseCells: readonly StripCell[];
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
+  /** The zones with a running node whose loss, one at a time, would not stop writes. Missing if none can be named. */
+  readonly expendableZones?: readonly string[];
+  /** The end of `text` that names the zones which the lab cannot lose, e.g. `but not east`. */
+  readonly zoneLimit?: string;
   /** How many members can fail at once, whichever they are. */
   readonly margin: number;
   /**
@@ -51,6 +55,7 @@ export interface VerdictInput {
     readonly outside?: true;
     /** The machine that runs the node. */
     readonly host?: string;
+    readonly zone?: string;
     /** The result of polling the node. Missing in a LabSummary. */
     readonly answers?: { readonly answers: boolean; readonly asking?: true };
   }[];

@@ -48,6 +48,7 @@ const nodeKeys: JsonKeys<NodeView, Json.Node> = {
   unfinished: 'flag',
   id: 'text',
   host: 'text',
+  zone: 'text',
   state: 'text',
   since: 'number',
   exitCode: 'number',
@@ -137,6 +138,7 @@ export const verdictKeys: JsonKeys<VerdictSummary, Json.Verdict> = {
   mark: 'text',
   margin: 'number',
   expendable: ['text'],
+  expendableZones: ['text'],
   healthy: 'boolean',
 };
 
