@@ -14,14 +14,15 @@ const warned = (...domains: readonly string[]) => {
   );
   return buildFailureDomainWarnings({ lab: 'a', database, members, findNodeByAddress: nodeAt });
 };
-const three = 'With two failure domains, one of them always has the majority: use three.';
+const three =
+  'Two zones are not enough: one always has at least half of the votes. To survive the loss of any zone, use three zones with 1 vote each.';
 
-test('with all votes in one of two racks, warns that its loss ends the cluster, and says how to move a vote', () => {
+test('with all votes in one of two racks, warns that its loss ends the cluster, and advises a third', () => {
   expect(warned('rack-1', 'rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-2')).toEqual([
     {
       code: 'database/one-domain',
-      message: 'Losing rack-1 ends the cluster: 3 of 3 votes are there.',
-      fix: `To move a vote out of rack-1: \`quorate do a move-role node-2\`, then \`quorate do a start-daemon node-2\`. ${three}`,
+      message: 'Losing rack-1 ends the cluster: 3 of 3 votes are in rack-1.',
+      fix: three,
       database: 'dqlite',
     },
   ]);
@@ -30,7 +31,9 @@ test('with all votes in one of two racks, warns that its loss ends the cluster, 
 test('with two of three votes in one rack, a vote can only move if there are three racks', () => {
   expect(warned('rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-2', 'rack-2')).toMatchObject([{ fix: three }]);
   expect(warned('rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-2', 'rack-3')).toMatchObject([
-    { fix: 'To move a vote out of rack-1: `quorate do a move-role node-2`, then `quorate do a start-daemon node-2`.' },
+    {
+      fix: 'To survive the loss of any zone, move 1 vote from rack-1 to rack-3. To move a vote: `quorate do a move-role node-2`, then `quorate do a start-daemon node-2`.',
+    },
   ]);
 });
 

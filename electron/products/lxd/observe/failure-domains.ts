@@ -1,8 +1,8 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
+import { advisePlacement } from '../../../../shared/verdict/placement.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
-import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { ClusterMember } from './cluster-members.ts';
 
 /** The failure domain of members that were not assigned one. They do not necessarily fail together. */
@@ -19,7 +19,7 @@ export interface FailureDomainFacts {
 
 /**
  * Returns a warning if one failure domain (a group of members that are likely to fail together, such as a rack) has so
- * many voters that losing it would lose the quorum. The fix says how to move a vote out of that domain.
+ * many voters that losing it would lose the quorum. The rule is that of zones. The fix adds LXD's way to move a vote.
  */
 export function buildFailureDomainWarnings({
   lab,
@@ -27,50 +27,32 @@ export function buildFailureDomainWarnings({
   members,
   findNodeByAddress,
 }: FailureDomainFacts): readonly Warning[] {
-  const quorum = getQuorum(database);
-  const { voting: voters, state, leader } = quorum;
-  const domainByNode = new Map(
-    (members ?? []).map(
-      ({ address, failureDomain }) => [findNodeByAddress(address), failureDomain || defaultDomain] as const,
-    ),
+  const nodes = (members ?? []).flatMap(({ address, failureDomain }) => {
+    const name = findNodeByAddress(address);
+    const hasZone = failureDomain !== '' && failureDomain !== defaultDomain;
+    return name === null ? [] : [{ name, state: 'running' as const, ...(hasZone && { zone: failureDomain }) }];
+  });
+  const placement = advisePlacement({ state: 'complete', nodes, databases: [database] });
+  // Whoever puts all members into one domain does not expect to survive its loss.
+  if (placement === null || nodes.every((node) => node.zone === placement.zone)) return [];
+  const { zone, reason, advice, receivingZones } = placement;
+  const { voting, leader } = getQuorum(database);
+  const voter = nodes.find((node) => node.zone === zone && node.name !== leader && voting.includes(node.name))?.name;
+  const hasSuccessor = database.replicas.some(
+    ({ node, answers, votes }) =>
+      answers && votes === false && nodes.some((one) => one.name === node && receivingZones.includes(one.zone ?? '')),
   );
-  const domainNames = [...new Set(domainByNode.values())].toSorted();
-  if (state !== 'quorum' || domainNames.length < 2) return [];
-  const listVoters = (domain: string) => voters.filter((node) => domainByNode.get(node) === domain);
-  // A domain is critical if the cluster would lose its quorum without the voters in that domain.
-  const criticalDomain = domainNames.find(
-    (domain) => domain !== defaultDomain && !keepsQuorum(quorum, listVoters(domain)),
-  );
-  if (criticalDomain === undefined) return [];
-  const criticalVoters = listVoters(criticalDomain);
+  // `move-role` shuts the voter's daemon down, which hands its vote to a member in a domain with fewer voters.
+  const commands =
+    voter === undefined || !hasSuccessor
+      ? ''
+      : ` To move a vote: ${quoteRemedy(lab, actionRemedy('move-role', voter))}, then ${quoteRemedy(lab, actionRemedy('start-daemon', voter))}.`;
   return [
     {
       code: 'database/one-domain',
-      message: `Losing ${criticalDomain} ends the cluster: ${criticalVoters.length} of ${voters.length} votes are there.`,
-      fix: describeFix(),
+      message: `Losing ${zone} ends the cluster: ${reason}.`,
+      fix: `${advice}${commands}`,
       database: database.id,
     },
   ];
-
-  /** Advises moving a vote if another domain can take it, and otherwise adding members or a third domain. */
-  function describeFix(): string {
-    const nonVoters = database.replicas
-      .filter(({ answers, votes }) => answers && votes === false)
-      .map(({ node }) => node);
-    // The domains that could take over a vote. Such a domain has a non-voter to promote, and would still have fewer
-    // voters than the critical domain has now.
-    const receivingDomains = domainNames.filter(
-      (domain) =>
-        listVoters(domain).length + 1 < criticalVoters.length &&
-        nonVoters.some((node) => domainByNode.get(node) === domain),
-    );
-    const voterToMove = criticalVoters.find((node) => node !== leader) ?? criticalDomain;
-    // `move-role` shuts the voter's daemon down, which hands its vote to another member. The daemon is then started
-    // again.
-    const moveHint = `To move a vote out of ${criticalDomain}: ${quoteRemedy(lab, actionRemedy('move-role', voterToMove))}, then ${quoteRemedy(lab, actionRemedy('start-daemon', voterToMove))}.`;
-    const hasOnlyTwoDomains = domainNames.length === 2;
-    const thirdDomainHint = 'With two failure domains, one of them always has the majority: use three.';
-    if (receivingDomains.length > 0) return hasOnlyTwoDomains ? `${moveHint} ${thirdDomainHint}` : moveHint;
-    return hasOnlyTwoDomains ? thirdDomainHint : 'Add members in other failure domains.';
-  }
 }
