@@ -24,6 +24,7 @@ import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
 import { formatRecipeCaveats } from './recipe-lines.ts';
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
+import { formatZones } from './zone-lines.ts';
 
 /**
  * Formats the `quorate logs` command that shows a quoted error in context. Returns no lines if the error is not from a
@@ -59,13 +60,14 @@ export async function getLabRecipe(cli: CliContext, { name: lab, request }: LabV
 }
 
 /**
- * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the link faults, the
- * databases, the members, the cluster's settings, the product's own objects (`entities`), how to connect, the
+ * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the zones, the link faults,
+ * the databases, the members, the cluster's settings, the product's own objects (`entities`), how to connect, the
  * warnings, and the evidence. A section without content is left out.
  */
 function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
+  const hasZones = view.nodes.some(({ zone }) => zone !== undefined);
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   // The state of a challenge's lab is concealed, since it would give the fault away.
   const state = view.concealed ? 'challenge' : view.state;
@@ -77,9 +79,18 @@ function formatInspection(view: LabInspection): string[] {
     ...formatRecipeCaveats(view.recipe),
     '',
     ...formatTable([
-      ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES', ...(hasVersions ? ['VERSION'] : [])],
+      [
+        'NODE',
+        ...(hasZones ? ['ZONE'] : []),
+        ...(hasHosts ? ['HOST'] : []),
+        'STATE',
+        'ADDRESSES',
+        'SERVICES',
+        ...(hasVersions ? ['VERSION'] : []),
+      ],
       ...view.nodes.map((node) => [
         node.name,
+        ...(hasZones ? [node.zone ?? ''] : []),
         ...(hasHosts ? [node.host ?? ''] : []),
         node.cut ? `${node.state}, disconnected` : node.state,
         node.addresses.map(({ address }) => address).join(' '),
@@ -87,6 +98,7 @@ function formatInspection(view: LabInspection): string[] {
         ...(hasVersions ? [formatNodeVersions(node)] : []),
       ]),
     ]),
+    ...formatZones(view),
     ...(linkFaults.length === 0 ? [] : ['', ...formatLinkFaults(linkFaults)]),
     ...view.databases.flatMap((database) => [
       '',

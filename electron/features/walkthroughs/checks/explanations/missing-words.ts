@@ -63,8 +63,9 @@ function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string 
     const location = allItems.length === 0 ? 'on no node' : `only on ${formatList(allItems.map(getItemDisplayName))}`;
     return `${describeFieldOwner(missing)} is ${location}`;
   }
-  // The nodes that the lab can lose without stopping writes, according to its headline.
-  if (fieldPath === 'verdict.expendable') return `the lab cannot lose ${name}`;
+  // The nodes or zones that the lab can lose without stopping writes, according to its headline.
+  if (fieldPath === 'verdict.expendable' || fieldPath === 'verdict.expendableZones')
+    return `the lab cannot lose ${name}`;
   if (fieldPath === 'warnings') return 'the lab does not show this warning';
   const hasOwner = missing.itemsOnPath.length > 0;
   return hasOwner ? `${describeFieldOwner(missing)} has no ${singular} ${name}` : `there is no ${singular} ${name}`;

@@ -66,6 +66,7 @@ export const listNouns: Readonly<Record<string, readonly [singular: string, plur
   'entities.facts': ['detail', 'details'],
   warnings: ['warning', 'warnings'],
   'verdict.expendable': ['expendable node', 'expendable nodes'],
+  'verdict.expendableZones': ['expendable zone', 'expendable zones'],
   'nodes.addresses': ['address', 'addresses'],
   networks: ['network', 'networks'],
   'logical.gateways': ['gateway', 'gateways'],
