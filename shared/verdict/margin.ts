@@ -27,7 +27,7 @@ const amber = { mark: 'warn', background: 'warn' } as const;
  * 1. "No redundancy": each database has one replica, and the lab has one node or is still forming.
  * 2. "Can lose any N nodes": the margin is at least 1.
  * 3. "Cannot lose a node": no expendable node is worth naming.
- * 4. "Can lose only" certain nodes.
+ * 4. "Can lose only" certain nodes. If these are all cut off from the remaining voters, it "Needs" those voters.
  * @param cells the status summary of each database, in the order of `lab.databases`
  * @param requirements the conditions that writes depend on
  */
@@ -78,13 +78,18 @@ export function buildMarginVerdict(
       ...marginFields,
     };
 
-  const shownNames =
-    listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
+  const neededNodes = runningMembers.filter((node) => !expendable.includes(node));
+  const clause =
+    cells.every(({ quorum }) => quorum.votes) &&
+    neededNodes.length > 1 &&
+    listedNodes.every((node) => isCutOffFrom(neededNodes, node, lab))
+      ? `needs ${neededNodes.length === 2 ? 'both' : 'all of'} ${formatList(shortenNames(neededNodes))}`
+      : `can lose only ${formatList(shortenNames(listedNodes), 'or')}`;
   const colour = isLimitedByDesign(lab, cells, obstacles) ? baseColour : amber;
   const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
   const fullDetail = [...new Set([...unavailableNodeNotes, detail])].filter((part) => part !== '').join(' · ');
   return {
-    ...buildHeadlineFields(`can lose only ${formatList(shownNames, 'or')}`),
+    ...buildHeadlineFields(clause),
     detail: fullDetail,
     ...colour,
     ...marginFields,
@@ -96,6 +101,17 @@ const buildHeadlineFields = (clause: string) => ({
   text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`,
   clause,
 });
+
+const shortenNames = (nodes: readonly string[]) =>
+  nodes.length <= 3 ? nodes : [...nodes.slice(0, 2), `${nodes.length - 2} others`];
+
+/** Whether a node has servers, and a partition separates each of them from all of these other nodes. */
+function isCutOffFrom(others: readonly string[], node: string, { databases }: VerdictInput): boolean {
+  const servers = databases.flatMap(({ replicas }) =>
+    replicas.filter((one) => one.node === node && one.kind !== 'none'),
+  );
+  return servers.length > 0 && servers.every(({ cutFrom = [] }) => others.every((other) => cutFrom.includes(other)));
+}
 
 /** Counts the replicas of a database. If it has elections (`votes`), only its voters count. */
 const countReplicas = ({ votes, voters, members }: StripCell['quorum']): number => (votes ? voters : members.length);

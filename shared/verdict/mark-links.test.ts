@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
-import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
 import { hanging } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
@@ -226,4 +226,12 @@ it('expects clients in their own network, if the lab has that', () => {
     getClientTraffic(view, new KnownLinks({ nodes: [], networks: roles.map((role) => ({ name: role, role })) }))
       .network;
   expect([networkAmong('mgmt', 'public'), networkAmong('mgmt')]).toEqual(['public', undefined]);
+});
+
+it('names the nodes that a lab needs, if all others are cut off', () => {
+  const roles = ['voter', 'voter', 'voter', 'stand-by', 'stand-by', 'spare'];
+  const six = dqlite(['up', 'up', 'up', 'up', 'up', 'up'], true, roles);
+  const headline = (...others: number[]) => lines(buildViewWithLinkFaults([six], partitionFaults([1, 2], others)))[0];
+  expect(headline(3, 4, 5, 6)).toBe('Needs both node-1 and node-2');
+  expect(headline(3, 4)).toMatch(/^Can lose only/);
 });
