@@ -68,10 +68,10 @@
   const isExpanded = $derived(isExpandedByUser ?? isExpandedByDefault);
   /**
    * Whether the collapsed row shows the step's title instead of its command. In a data load, the steps that load a file
-   * and that roll it back run the same commands, so only the titles tell them apart. The commands of a restore
-   * are those of the engine, and their beginnings do not say what a step is for.
+   * and that roll it back run the same commands, so only the titles tell them apart. The beginning of an engine's
+   * command, such as `docker create --init`, does not say what a step is for.
    */
-  const prefersTitle = $derived(isDataReplacingRun(run));
+  const prefersTitle = $derived(isDataReplacingRun(run) || step.commands[0]?.on === 'engine');
   const isExpandable = $derived(step.commands.length > 0);
   /** The dimmed text after the command or title. */
   const note = $derived.by(() => {
@@ -112,8 +112,11 @@
         name={step.state}
       />{/if}
     <span class="on cut">{step.on}</span>
-    <span class="what" class:titled={prefersTitle}>
-      {#if stepText.command === null || isExpanded || prefersTitle}<span class="title" class:cut={!prefersTitle}>
+    <span class="what" class:titled={isDataReplacingRun(run)}>
+      {#if stepText.command === null || isExpanded || prefersTitle}<span
+          class="title"
+          class:cut={!isDataReplacingRun(run)}
+        >
           {stepText.title}
         </span>{:else}<code class="cut">{stepText.command}</code>{/if}
       {#if note}<span class="note cut" title={note}>{note}</span>{/if}

@@ -105,7 +105,7 @@ test('a cancelled deploy leaves nothing behind', async ({ page }) => {
   await question.getByRole('button', { name: 'Cancel and remove' }).click();
   await expect(stepsOf(page).getByRole('heading', { name: 'Cancelled' })).toBeVisible({ timeout: 60_000 });
   await expect(stepsOf(page)).toContainText('Everything it created was removed.');
-  await expect(page.getByRole('region', { name: 'Receipt' })).toContainText('Nothing is left.');
+  await expect(page.getByRole('region', { name: 'Receipt' })).toContainText('No container, network or volume');
   expect(await objectsOf(name)).toEqual([]);
   await page.getByRole('button', { name: 'Home', exact: true }).click();
   await expect(page.getByRole('link', { name, exact: true })).toHaveCount(0);

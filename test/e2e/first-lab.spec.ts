@@ -41,6 +41,8 @@ test('the first lab of the README is deployed, used in a shell, broken, repaired
 
   await lab.ofLab('Destroy…');
   await lab.agree(page.getByRole('dialog', { name: `Destroy ${name}?` }));
-  await expect(page.getByRole('region', { name: 'Receipt' })).toContainText('Nothing is left.', { timeout: 60_000 });
+  await expect(page.getByRole('region', { name: 'Receipt' })).toContainText('No container, network or volume', {
+    timeout: 60_000,
+  });
   expect(await objectsOf(name)).toEqual([]);
 });

@@ -34,7 +34,7 @@ test('two pages show the same lab, and a destroyed lab leaves nothing but a rece
   await expect(question.getByRole('button', { name: 'Cancel' })).toBeFocused();
   await question.getByRole('button', { name: `Destroy ${name}` }).click();
   const receipt = page.getByRole('region', { name: 'Receipt' });
-  await expect(receipt).toContainText('Nothing is left.', { timeout: 60_000 });
+  await expect(receipt).toContainText('No container, network or volume', { timeout: 60_000 });
   for (const object of ['node-1', 'node-2', 'node-3', 'mgmt', 'underlay'])
     await expect(receipt).toContainText(`${name}-${object}`);
   await expect(receipt).toContainText('1 closed');

@@ -55,6 +55,8 @@ test('a product in one folder gets deploy, verdict, canvas, logs and a drill @br
   await lab.ready();
   await lab.ofLab('Destroy…');
   await lab.agree(page.getByRole('dialog', { name: `Destroy ${name}?` }));
-  await expect(page.getByRole('region', { name: 'Receipt' })).toContainText('Nothing is left.', { timeout: 60_000 });
+  await expect(page.getByRole('region', { name: 'Receipt' })).toContainText('No container, network or volume', {
+    timeout: 60_000,
+  });
   expect(await objectsOf(name)).toEqual([]);
 });

@@ -25,6 +25,12 @@
   /** The status symbol. Without a headline, it is a spinner (`run`) in the present, and a dot (`todo`) in the past. */
   const mark = $derived(verdict?.mark ?? (pastTime === null ? 'run' : 'todo'));
   const title = $derived(verdict?.text ?? (pastTime === null ? words.connecting : labWords.past.notRecorded));
+  /** The end of the headline that names the zones which the lab cannot lose. */
+  const zoneLimit = $derived(
+    verdict?.zoneLimit !== undefined && title.endsWith(verdict.zoneLimit) ? verdict.zoneLimit : '',
+  );
+  /** With up to two databases, the strip has room for a wider headline. */
+  const isRoomy = $derived(verdict !== null && verdict.databaseCells.length <= 2);
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
   /** A headline without a detail of its own gets the count of responding members instead. */
   const showsMemberCount = $derived(verdict?.detail === '');
@@ -51,10 +57,14 @@
   const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.atTime(pastTime));
 </script>
 
-<div data-verdict class="verdict {severity}" class:long={title.length > 30}>
+<div data-verdict class="verdict {severity}" class:roomy={isRoomy} class:long={title.length > (isRoomy ? 40 : 30)}>
   <span class="mark {mark}"><Mark kind={mark} size={severity === 'none' ? 20 : 28} /></span>
   <div class="grow">
-    <h1><Unbroken text={title} /></h1>
+    <h1>
+      <Unbroken text={title.slice(0, title.length - zoneLimit.length)} /><span class="limit">
+        <Unbroken text={zoneLimit} />
+      </span>
+    </h1>
     <!--
       The line reads "TIME: DETAIL" in the past, and only "DETAIL" in the present. A narrow strip hides `wide-only`.
     -->
@@ -77,6 +87,12 @@
     flex: none;
     width: 400px;
     padding: 7px 16px;
+  }
+  .roomy {
+    width: 480px;
+  }
+  .limit {
+    color: var(--warn);
   }
   .verdict.warn {
     background: var(--warn-soft);
@@ -123,6 +139,9 @@
       width: 280px;
       padding: 4px 12px;
       gap: 8px;
+    }
+    .roomy {
+      width: 380px;
     }
     h1 {
       font-size: 15px;

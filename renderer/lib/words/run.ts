@@ -165,7 +165,7 @@ export const runWords = {
       title: 'Receipt',
       removed: 'Removed',
       remaining: 'Remaining',
-      nothingRemained: 'Nothing is left.',
+      nothingRemained: 'No container, network or volume of it is left. Node images and results are kept.',
       keptSnapshotsHint: 'You can restore the lab from them in Results.',
       closedTerminalCount: (count: number) => `${count} closed`,
       inDuration: (time: string) => `in ${time}`,
