@@ -194,6 +194,15 @@
   .buttons > :global(:focus-visible) {
     z-index: 1;
   }
+  /* With room for the note beside them, the buttons are level with those of the other groups. */
+  @container recipes (min-width: 420px) {
+    p.more {
+      grid-column: 2;
+    }
+    article:not(:has(.own)) > .buttons {
+      grid-row: 1 / span 2;
+    }
+  }
   @container recipes (max-width: 380px) {
     .tile {
       display: none;

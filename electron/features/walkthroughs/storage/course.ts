@@ -5,7 +5,7 @@
 export const walkthroughCourse: readonly { readonly title: string; readonly names: readonly string[] }[] = [
   { title: 'Start here', names: ['first-lab'] },
   {
-    title: 'MicroOVN: form, break and shrink a cluster',
+    title: 'MicroOVN: form, break and shrink it',
     names: ['microovn-by-hand', 'microovn-failed-joins', 'microovn-lose-nodes', 'microovn-shrink'],
   },
   { title: 'OVN: route and filter packets', names: ['routed-network', 'two-machines', 'kill-a-gateway'] },
