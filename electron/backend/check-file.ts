@@ -10,6 +10,7 @@ import { describeWalkthroughSize } from '../features/walkthroughs/tasks.ts';
 import { ErrorCollector } from '../lib/error-collector.ts';
 import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
 import { readRequest, type RequestContext } from '../core/requests/request.ts';
+import { formatZonesInput } from '../../shared/model/zone-layout.ts';
 
 /**
  * Validates a user's file without an engine, and reports all its validation errors as `problems`. The kind of file is
@@ -110,6 +111,7 @@ function toLabSummary(input: RequestInput, context: RequestContext | null = null
     name,
     settings,
     ...(Number.isFinite(nodes) ? { nodes } : {}),
+    ...(input.zones === undefined ? {} : { zonesText: formatZonesInput(input.zones) }),
     ...(Number.isFinite(memoryMiB) ? { memoryMiB } : {}),
     ...(on === undefined ? {} : { on }),
     ...(vm === true ? { vm } : {}),

@@ -42,6 +42,7 @@ import type { DamagedFiles } from '../lib/state/damaged-files.ts';
 import type { Terminals } from '../features/terminals/terminals.ts';
 import type { Walkthroughs } from '../features/walkthroughs/walkthroughs.ts';
 import { resolveLabNodeNames } from '../core/labs/resolve-node-names.ts';
+import { waitForAll } from '../lib/wait-for-all.ts';
 
 /** How long `lab.inspect` waits for unresponsive sources. */
 const inspectTimeoutMs = 10_000;
@@ -170,6 +171,10 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
         if (force !== true) await runs.guardNodes(lab, action, [node]);
         await directChanges.actOnNode(lab, node, action);
       },
+      'zone.act': async ({ lab, zone, nodes, action, force }) => {
+        if (force !== true) await runs.guardNodes(lab, action, nodes, zone);
+        await waitForAll(nodes.map((node) => directChanges.actOnNode(lab, node, action)));
+      },
       'node.resolve': (input) => resolveLabNodeNames(deps, input),
       'upload.existing': (target, signal) => uploads.findExistingNames(target, signal),
       'upload.start': async (request) => ({ id: await uploads.start(request) }),
@@ -203,7 +208,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'capture.sequence': async ({ id, service, ...diagramOptions }) =>
         captures.require(id).getSequenceDiagram(service, diagramOptions),
       'capture.file': async ({ id, from }) => captures.require(id).readChunk(from),
-      'member.add': ({ lab }) => runs.addMember(lab),
+      'member.add': ({ lab, zone }) => runs.addMember(lab, zone),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       // An upgrade of all nodes runs as a trial. For any other action, `upgradeAll` returns null.

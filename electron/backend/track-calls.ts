@@ -33,6 +33,9 @@ export function withWorkTracking(handlers: RpcHandlers, registry: WorkInProgress
     'node.act': track('node.act', ({ lab, node, action }) =>
       withoutRollback(lab, `${capitalize(action)} ${node} of ${lab}`),
     ),
+    'zone.act': track('zone.act', ({ lab, zone, action }) =>
+      withoutRollback(lab, `${capitalize(action)} ${zone} of ${lab}`),
+    ),
     'link.set': track('link.set', changeLinks),
     'links.set': track('links.set', changeLinks),
     'links.partition': track('links.partition', changeLinks),

@@ -1,4 +1,5 @@
 import type { LabRequest } from '../../shared/model/request.ts';
+import { noZone } from '../../shared/model/zone-layout.ts';
 
 /**
  * The keys of the labels that Quorate sets on containers, networks, volumes and images. These labels are the only
@@ -30,6 +31,8 @@ export const labelKeys = {
   volumes: 'io.quorate.volumes',
   /** Name of the volume that a node shares with other nodes of its lab, e.g. `a-shared`. */
   sharedVolume: 'io.quorate.shared-volume',
+  /** The zone of a node when its container was created. Absent if it had none. */
+  zone: 'io.quorate.zone',
   /** `yes` on a node that joined after the deploy. */
   isAddedLater: 'io.quorate.added',
   /** `yes` on a node whose container was recreated with the data of the previous one. */
@@ -75,6 +78,13 @@ export function getAuxiliaryRole(labels: Readonly<Record<string, string>>): stri
   const role = labels[labelKeys.role] ?? 'node';
   return role === 'node' ? null : role;
 }
+
+/** Returns the zone in a node's labels, or `noZone`. */
+export const getLabelledZone = (labels: Readonly<Record<string, string>>): string => labels[labelKeys.zone] ?? noZone;
+
+/** Builds the label for a node's zone. A node in no zone gets none. */
+export const buildZoneLabel = (zone = noZone): Record<string, string> =>
+  zone === noZone ? {} : { [labelKeys.zone]: zone };
 
 /** Whether the node with these labels has the common base of the node images, with its `systemctl` and its tools. */
 export const hasServerBase = (labels: Readonly<Record<string, string>>): boolean =>

@@ -1,11 +1,12 @@
 import { assertNever, LabError } from '../errors.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
 import { formatList, plural } from '../text/sentences.ts';
-import { listMainDatabases, resolveNodes, type ResolvedNode, type LabWithRoles } from '../verdict/roles.ts';
+import { listMainDatabases, type ResolvedNode } from '../verdict/roles.ts';
+import { expandZones, resolveTargets, type LabWithZones } from '../verdict/targets.ts';
 
 /** The parts of a `LabView` that planning a partition needs. */
-export interface PartitionedLab extends LabWithRoles {
-  readonly nodes: readonly (LabWithRoles['nodes'][number] & { readonly auxiliary?: string })[];
+export interface PartitionedLab extends LabWithZones {
+  readonly nodes: readonly (LabWithZones['nodes'][number] & { readonly auxiliary?: string })[];
 }
 
 export interface PlannedPartition {
@@ -15,18 +16,18 @@ export interface PlannedPartition {
   readonly links: readonly LinkInput[];
 }
 
-/** Lists the node names and roles that a partition mentions. If it needs a node and names none, that is the leader. */
+/** Lists the nodes, roles and zones that a partition mentions. If it needs a node and names none, that is the leader. */
 export function listNodeReferences(partition: Partition): readonly string[] {
   if (partition.shape === 'ring') return [];
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
 }
 
 /**
- * Resolves a partition's node references to nodes. A role that names no database refers to the first main database.
+ * Resolves the roles in a partition to nodes. A role that names no database refers to the first main database.
  * @throws LabError as `resolveNodes`
  */
-const resolvePartitionNodes = (lab: LabWithRoles, partition: Partition): readonly ResolvedNode[] =>
-  resolveNodes(lab, listNodeReferences(partition), { database: listMainDatabases(lab.databases)[0]?.id });
+const resolvePartitionNodes = (lab: LabWithZones, partition: Partition): readonly ResolvedNode[] =>
+  resolveTargets(lab, listNodeReferences(partition), { database: listMainDatabases(lab.databases)[0]?.id });
 
 /**
  * Returns the same partition with its references replaced by these nodes, which are in the order of
@@ -42,7 +43,7 @@ function replaceNodeReferences(partition: Partition, nodes: readonly ResolvedNod
 
 /**
  * Computes the link cuts that form a partition. Auxiliary nodes keep all their links unless they are named, like
- * clients that reach both sides.
+ * clients that reach both sides. A zone can stand for any node.
  * - `groups`: no group reaches another. Members that are not named form one more group.
  * - `isolate`: the node is cut from all other members.
  * - `bridge`: two halves that do not reach each other, and the node, which reaches both.
@@ -69,20 +70,26 @@ export function planPartition(lab: PartitionedLab, requested: Partition): Planne
 function planResolvedPartition(lab: PartitionedLab, partition: Partition): PlannedPartition {
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
   if (partition.shape === 'groups') {
-    const groups = completeGroups(members, partition.groups);
+    const groups = completeGroups(
+      members,
+      partition.groups.map((group) => expandZones(lab, group)),
+    );
     return partition.oneWay === true ? splitOneWay(groups) : splitBothWays(groups);
   }
   if (partition.shape === 'ring') return planRingPartition(members);
   const { node = '' } = partition;
-  const others = members.filter((name) => name !== node);
+  const nodes = expandZones(lab, [node]);
+  const others = members.filter((name) => !nodes.includes(name));
+  if (nodes.length > 1 && others.length < (partition.shape === 'bridge' ? 2 : 1))
+    throw new LabError('input/invalid', `Too few members are outside ${node} for this partition.`, { field: 'shape' });
   if (others.length === 0) throw createTooFewMembersError('A partition', 2);
   switch (partition.shape) {
     case 'isolate':
-      return splitBothWays([[node], others]);
+      return splitBothWays([nodes, others]);
     case 'one-way':
       return {
         title: `Partition one way: ${node} receives nothing from ${formatList(others)}`,
-        links: buildCuts(others, [node]),
+        links: buildCuts(others, nodes),
       };
     case 'bridge': {
       if (others.length < 2) throw createTooFewMembersError('A bridge', 3);

@@ -1,4 +1,4 @@
-import type { LabRequest } from './request.ts';
+import type { DraftRequest, LabRequest } from './request.ts';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 
 /**
@@ -22,5 +22,5 @@ export interface CheckedFile {
    * The lab that it describes, as far as it can be read. For a file of another program, the most similar lab. Null if
    * there is none.
    */
-  readonly lab: (Partial<LabRequest> & Pick<LabRequest, 'recipe'>) | null;
+  readonly lab: (DraftRequest & Pick<LabRequest, 'recipe'>) | null;
 }

@@ -1,11 +1,14 @@
 import * as v from 'valibot';
 import type { WireError } from '../errors.ts';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
-import type { RequestInput } from './request.ts';
+import type { LabRequest, RequestInput } from './request.ts';
+
+/** The keys of a lab file that Quorate writes. `zones` lists the zone of each node. */
+export type LabFileContent = Omit<RequestInput, 'zones'> & Pick<LabRequest, 'zones'>;
 
 /** A lab file that would deploy an existing lab again. */
 export interface ExportedLabFile {
-  readonly file: RequestInput;
+  readonly file: LabFileContent;
   /** The file as YAML. */
   readonly text: string;
   /** Sentences that say why the file would not reproduce the lab. */

@@ -1,4 +1,5 @@
 import type { ActionInfo, RecipeInfo } from './recipe.ts';
+import type { NextAction } from './request.ts';
 
 /**
  * The actions that add and remove nodes in the `then:` list of a lab file. The command line has `member add` and
@@ -11,7 +12,16 @@ export const memberActions = {
     help: "Adds a node with the next free name, with the product's own commands.",
     group: 'Members',
     on: 'lab',
-    parameters: [],
+    parameters: [
+      {
+        key: 'zone',
+        title: 'Zone',
+        help: 'An existing zone, or a new one. By default, a lab that was deployed with zones chooses one of them.',
+        type: 'text',
+        default: '',
+        max: 63,
+      },
+    ],
   },
   remove: {
     id: 'remove-member',
@@ -41,3 +51,7 @@ export const listLabFileActions = ({
   actions,
 }: Pick<RecipeInfo, 'canResize' | 'actions'>): readonly ActionInfo[] =>
   canResize ? [memberActions.add, memberActions.remove, ...actions] : actions;
+
+/** Returns the zone that an `add-member` action names, as a field of the call `member.add`. */
+export const pickRequestedZone = ({ zone }: NextAction['with'] = {}): { readonly zone?: string } =>
+  zone === undefined || zone === '' ? {} : { zone: String(zone) };

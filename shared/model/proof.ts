@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { NodeGroup } from './zones.ts';
 
 /** The range and default of a proof's timeout: the seconds in which writes must work again after a kill. */
 export const proofTimeoutSeconds = { unit: 's', min: 5, default: 90, max: 600 } as const;
@@ -8,7 +9,7 @@ export const proofTimeoutSeconds = { unit: 's', min: 5, default: 90, max: 600 } 
  * the headline predicted.
  */
 export const proofInput = {
-  /** The nodes to kill. An empty list means all nodes. */
+  /** The nodes and zones to kill. An empty list means all of them. */
   nodes: v.optional(v.array(v.string()), []),
   force: v.optional(v.boolean()),
   /** The timeout in seconds. */
@@ -43,9 +44,12 @@ export type ProofOutcome = (typeof proofOutcomes)[number];
 export const proofJudgements = ['right', 'too-much', 'too-careful'] as const;
 export type ProofJudgement = (typeof proofJudgements)[number];
 
-/** The result for one node that was killed, or was about to be. */
+/** The result for one node or zone that was killed, or was about to be. */
 export interface TrialResult {
+  /** The name of the node or zone. */
   readonly node: string;
+  /** Only for a zone: its nodes that were killed together. */
+  readonly zoneNodes?: readonly string[];
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
   /**
@@ -89,8 +93,10 @@ export interface ProofPreview {
   readonly headline: string;
   /** Title of the database that the test client writes to. */
   readonly database: string;
-  /** The nodes to kill, in this order. */
+  /** The nodes and zones to kill, in this order. */
   readonly nodes: readonly string[];
+  /** The zones among `nodes`, each with its running nodes. Missing if there are none. */
+  readonly zones?: readonly NodeGroup[];
   readonly skipped: readonly SkippedNode[];
   /**
    * The daemons that are stopped or paused now, e.g. `ovn-northd is stopped on node-2`. They will run again once the
@@ -131,7 +137,15 @@ export const storedProof = v.object({
   at: v.number(),
   headline: v.string(),
   judgement,
-  trials: v.array(v.object({ node: v.string(), happened: v.string(), judgement, secondsWithoutWrites: v.number() })),
+  trials: v.array(
+    v.object({
+      node: v.string(),
+      zoneNodes: v.optional(v.pipe(v.array(v.string()), v.readonly())),
+      happened: v.string(),
+      judgement,
+      secondsWithoutWrites: v.number(),
+    }),
+  ),
 });
 export type StoredProof = v.InferOutput<typeof storedProof>;
 

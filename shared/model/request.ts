@@ -74,6 +74,8 @@ export interface LabRequest {
   readonly recipeVersion?: string;
   /** Number of nodes at the deploy. */
   readonly nodes: number;
+  /** The zone of each node at the deploy, in the order of their numbers. Missing if no node was given one. */
+  readonly zones?: readonly string[];
   /** Memory limit of each node. */
   readonly memoryMiB: number;
   /** The settings of the recipe. */
@@ -84,6 +86,12 @@ export interface LabRequest {
   readonly vm?: true;
   /** The follow-ups: actions to run once the lab is healthy. The nodes record which of them have run. */
   readonly then?: readonly NextAction[];
+}
+
+/** The values with which the deploy dialog starts. They may be incomplete or invalid. */
+export interface DraftRequest extends Partial<LabRequest> {
+  /** The zones of a lab file with errors, in the syntax of `--zones`. */
+  readonly zonesText?: string;
 }
 
 /** Whether an engine target has both containers and virtual machines, so that `vm` chooses between them. */
@@ -151,6 +159,8 @@ export const requestInput = v.strictObject({
   recipeVersion: v.optional(v.string()),
   name: v.optional(v.string()),
   nodes: v.optional(v.union([v.number(), v.string()])),
+  /** The text of `--zones`, the zone of each node, or the number of nodes by zone. */
+  zones: v.optional(v.union([v.string(), v.pipe(v.array(v.string()), v.readonly()), settingsInput])),
   memoryMiB: v.optional(v.union([v.number(), v.string()])),
   settings: v.optional(settingsInput),
   on: v.optional(v.string()),

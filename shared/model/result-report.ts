@@ -66,6 +66,7 @@ const proofSchema: v.GenericSchema<unknown, ProofView> = v.object({
   trials: readonlyArray(
     v.object({
       node: text,
+      zoneNodes: v.exactOptional(readonlyArray(text)),
       headline: text,
       predicted: v.boolean(),
       reason: textOrNull,

@@ -54,6 +54,8 @@ export interface LabFile {
   readonly recipeVersion?: string;
   readonly name?: string;
   readonly nodes?: number | string;
+  /** The zone of each node, in the order of their numbers. `default` stands for no zone. */
+  readonly zones?: readonly string[];
   readonly memoryMiB?: number | string;
   readonly settings?: Readonly<Record<string, Setting>>;
   /** The engine target, e.g. `podman`. */
@@ -83,6 +85,8 @@ export interface LabChanges {
   }[];
   /** Number of nodes to add. */
   readonly add: number;
+  /** The zone of each node to add. Missing if the file has no zones. */
+  readonly addZones?: readonly string[];
   /** The nodes to remove. */
   readonly remove: readonly string[];
   /** The actions to run after nodes have been added or removed. */

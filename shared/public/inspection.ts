@@ -162,6 +162,8 @@ export interface LabRequest {
   readonly recipeVersion?: string;
   /** Number of nodes at the deploy. */
   readonly nodes: number;
+  /** The zone of each node at the deploy, in the order of their numbers. Missing if no node was given one. */
+  readonly zones?: readonly string[];
   /** Memory limit of each node. */
   readonly memoryMiB: number;
   /** The settings of the recipe. */

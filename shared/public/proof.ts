@@ -5,7 +5,7 @@ export interface Proof {
   readonly headline: string;
   /** Title of the database that the test client writes to. */
   readonly database: string;
-  /** The nodes to kill, in this order. */
+  /** The nodes and zones to kill, in this order. */
   readonly nodes: readonly string[];
   readonly skipped: readonly SkippedNode[];
   /** The node that is being tested or brought back. */
@@ -24,9 +24,12 @@ export interface Proof {
   readonly changes: readonly string[] | null;
 }
 
-/** The result for one node that was killed, or was about to be. */
+/** The result for one node or zone that was killed, or was about to be. */
 export interface TrialResult {
+  /** The name of the node or zone. */
   readonly node: string;
+  /** Only for a zone: its nodes that were killed together. */
+  readonly zoneNodes?: readonly string[];
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
   /**

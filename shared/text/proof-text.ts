@@ -15,15 +15,25 @@ import { formatList, plural } from './sentences.ts';
  */
 export function describeProofPlan({
   nodes,
+  zones = [],
   database,
   haltedDaemons: stoppedDaemonClauses,
 }: ProofPreview): readonly string[] {
-  const targets = nodes.length > 4 ? `${nodes.length} nodes` : formatList(nodes);
+  const describeTarget = (name: string) => (zones.some((zone) => zone.name === name) ? `the zone ${name}` : name);
+  const targets =
+    nodes.length > 4 ? formatTargetCounts(nodes.length, zones.length) : formatList(nodes.map(describeTarget));
   return [
-    `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
+    `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length + zones.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
     'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
     ...(stoppedDaemonClauses.length === 0 ? [] : [`In this lab, ${formatList(stoppedDaemonClauses)}.`]),
   ];
+}
+
+/** Counts the targets of a proof, e.g. `3 nodes and 2 zones`. */
+function formatTargetCounts(total: number, zoneCount: number): string {
+  const formatCount = (count: number, noun: string) =>
+    count === 0 ? [] : [`${count} ${plural(count, noun, `${noun}s`)}`];
+  return formatList([...formatCount(total - zoneCount, 'node'), ...formatCount(zoneCount, 'zone')]);
 }
 
 const outcomeTexts: Readonly<Record<ProofOutcome, string>> = {
@@ -65,6 +75,7 @@ export function listTrialNotes(trial: TrialResult, initialHeadline: string): rea
   const { headline, reason: predictionReason, happened: outcome, why: failureDetail, from: clientNode } = trial;
   const isClientError = outcome === 'no-writes' || outcome === 'no-first-write';
   return [
+    ...(trial.zoneNodes === undefined ? [] : [`This is the zone of ${formatList(trial.zoneNodes)}.`]),
     ...(headline === initialHeadline ? [] : [`The lab had changed. Its headline was "${headline}".`]),
     ...(predictionReason === null ? [] : [`Predicted because: ${predictionReason}.`]),
     ...(failureDetail === null
@@ -96,6 +107,9 @@ export function summariseProof({
   if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
   if (worstTrials.every(({ happened }) => happened === 'no-first-write'))
     return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
+  const zoneCount = worstTrials.filter(({ zoneNodes }) => zoneNodes !== undefined).length;
+  if (zoneCount > 0 && worstTrials.length > 1)
+    return `The headline was right for the ${formatTargetCounts(worstTrials.length, zoneCount)} that were tried.`;
   const allTriedNodes = worstTrials.length === 2 ? 'both nodes' : `all ${worstTrials.length} nodes`;
   return `The headline was right for ${worstTrials.length === 1 ? nodes : `${allTriedNodes} that were tried`}.`;
 }

@@ -3,6 +3,7 @@ import type { Privilege, RecipeInfo } from '../model/recipe.ts';
 import { usesVirtualMachines, type LabRequest } from '../model/request.ts';
 import { plural } from '../text/sentences.ts';
 import { listWalkthroughLabs, type RequestedLab, type LabNeeds, type Walkthrough } from './walkthrough.ts';
+import { formatZones } from '../model/zone-layout.ts';
 
 /** The labs and privileges that a third-party walkthrough needs, which the user sees before it starts. */
 export interface WalkthroughRights {
@@ -74,6 +75,7 @@ function describeLab(title: string, needs: LabNeeds, isVirtual: boolean): string
   return [
     title,
     `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
+    ...(needs.zones === undefined ? [] : [`zones ${formatZones(needs.zones)}`]),
     ...(isVirtual ? ['virtual machines'] : []),
     ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
     ...formatSettings(needs.settings),

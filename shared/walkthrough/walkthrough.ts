@@ -6,6 +6,7 @@ import type { NodeAction } from '../model/node-action.ts';
 import type { Privilege } from '../model/recipe.ts';
 import { plural } from '../text/sentences.ts';
 import type { DiskFault } from '../model/disk.ts';
+import { formatZones } from '../model/zone-layout.ts';
 
 /**
  * A walkthrough: text that teaches something on a real lab, with commands to run and checks that see what was done. It
@@ -37,6 +38,8 @@ export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 
   /** Set only if the walkthrough names the folder of its recipe. */
   readonly recipeVersion?: string | undefined;
   readonly nodes: number;
+  /** The zone of each node. */
+  readonly zones?: readonly string[];
 };
 
 /** A lab that a walkthrough deploys, with all the privileges that its recipe may give to the nodes. */
@@ -123,7 +126,7 @@ export type LabAction =
   | { readonly verb: 'node'; readonly action: NodeAction; readonly node: string | null }
   /** A null `node` means all nodes, and is only allowed with the fault `power`. */
   | { readonly verb: 'disk'; readonly node: string | null; readonly fault: DiskFault; readonly force: boolean }
-  | { readonly verb: 'add-member' }
+  | { readonly verb: 'add-member'; readonly zone?: string }
   | { readonly verb: 'remove-member' | 'replace-member'; readonly node: string; readonly force: boolean }
   | {
       readonly verb: 'do';
@@ -259,6 +262,8 @@ export function explainUnsuitableLab(needs: LabNeeds, request: LabRequest): stri
     return `it has another version of the recipe ${needs.recipe}`;
   if (request.nodes !== needs.nodes)
     return `it was deployed with ${request.nodes} ${plural(request.nodes, 'node', 'nodes')} instead of ${needs.nodes}`;
+  if (needs.zones !== undefined && needs.zones.join() !== request.zones?.join())
+    return `it was not deployed with the zones ${formatZones(needs.zones)}`;
   const differingSetting = Object.entries(needs.settings ?? {}).find(
     ([key, value]) => String(request.settings[key]) !== String(value),
   );

@@ -22,6 +22,7 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
     services: toMap(recorded.services),
     answers: toMap(recorded.answers),
     versions: toMap(recorded.versions),
+    zones: toMap(recorded.zones),
     disks: toMap(recorded.disks),
     unfinishedMembers: new Set(recorded.unfinishedMembers),
   };

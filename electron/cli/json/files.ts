@@ -1,5 +1,5 @@
 import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
-import type { RequestInput } from '../../../shared/model/request.ts';
+import type { LabFileContent } from '../../../shared/model/lab-file.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { LabNeeds, ValidationProblem, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type { JsonKeys } from '../../core/public-json/keys.ts';
@@ -33,6 +33,7 @@ const labNeedsKeys: JsonKeys<LabNeeds, Json.WalkthroughCard['needs']> = {
   recipe: 'text',
   recipeVersion: 'text',
   nodes: 'value',
+  zones: ['text'],
   memoryMiB: 'value',
   settings: 'any',
   on: 'text',
@@ -40,11 +41,12 @@ const labNeedsKeys: JsonKeys<LabNeeds, Json.WalkthroughCard['needs']> = {
 };
 
 /** The keys that `--json` prints for a lab file. */
-export const labFileKeys: JsonKeys<RequestInput, Json.LabFile> = {
+export const labFileKeys: JsonKeys<LabFileContent, Json.LabFile> = {
   recipe: 'text',
   recipeVersion: 'text',
   name: 'text',
   nodes: 'value',
+  zones: ['text'],
   memoryMiB: 'value',
   settings: 'any',
   on: 'text',
@@ -80,6 +82,7 @@ export const appliedFileKeys: JsonKeys<AppliedFile, Json.LabChanges> = {
   lab: 'text',
   needsReplace: [{ key: 'text', lab: 'value', file: 'value' }],
   add: 'number',
+  addZones: ['text'],
   remove: ['text'],
   actions: [nextActionKeys],
   otherVersion: 'text',

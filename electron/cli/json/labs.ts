@@ -73,6 +73,7 @@ export const labSummaryKeys: JsonKeys<ListedLab, Json.LabSummary> = {
       entry: 'flag',
       outside: 'flag',
       host: 'text',
+      zone: 'text',
     },
   ],
   databases: [databaseKeys],

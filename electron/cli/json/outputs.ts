@@ -15,7 +15,7 @@ import type { LogLine } from '../../../shared/model/logs.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import type { ActionInfo, LabDocument } from '../../../shared/model/recipe.ts';
-import type { RequestInput } from '../../../shared/model/request.ts';
+import type { LabFileContent } from '../../../shared/model/lab-file.ts';
 import type { RemovalReceipt, RunView } from '../../../shared/model/run.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { PacketTrace } from '../../../shared/network/trace.ts';
@@ -93,7 +93,7 @@ interface InternalTypeByOutput {
   readonly walkthroughs: readonly WalkthroughCard[];
   readonly 'walkthrough-mistakes': Omit<ValidatedFile, 'kind' | 'notes'>;
   readonly validate: ValidatedFile;
-  readonly export: RequestInput;
+  readonly export: LabFileContent;
   readonly apply: AppliedFile;
   readonly files: readonly LabDocument[];
   readonly doctor: DoctorFindings;

@@ -68,6 +68,7 @@ export const proofKeys: JsonKeys<ProofView, Json.Proof> = {
     {
       node: 'text',
       headline: 'text',
+      zoneNodes: ['text'],
       predicted: 'boolean',
       reason: 'text',
       maybe: 'flag',

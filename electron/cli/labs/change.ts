@@ -12,8 +12,10 @@ import { fetchLabSummaries } from './labs.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
-import { resolveNodeArgument } from '../nodes/find-node.ts';
+import { resolveNodeArgument, resolveTargetArguments } from '../nodes/find-node.ts';
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
+import { listTargetNodes } from '../../../shared/verdict/targets.ts';
+import { labelKeys } from '../../engines/labels.ts';
 
 /** The result that is printed for a node after each node action. */
 const resultTexts: Readonly<Record<NodeAction, string>> = {
@@ -31,7 +33,7 @@ const resultTexts: Readonly<Record<NodeAction, string>> = {
 const hasManualPromotion = ({ actions }: RecipeInfo) => actions.some(({ promotes }) => promotes !== undefined);
 
 /**
- * Runs a node action (`quorate stop`, `kill`, `pause`, `start` and so on) on one node, or on all nodes of the lab at
+ * Runs a node action (`quorate stop`, `kill`, `pause`, `start` and so on) on a node or zone, or on all nodes at
  * once if none is named. Warns first if the action would cause a split brain, and then prints one result per node.
  */
 export async function runNodeActionCommand(
@@ -45,16 +47,20 @@ export async function runNodeActionCommand(
   const rethrowWithHint = (error: unknown): never => {
     throw nodeAction === 'reconnect' && nodeArg !== undefined ? withSnapshotHint(error, lab, nodeArg) : error;
   };
-  const node = await resolveNodeArgument(cli, lab, nodeArg).catch(rethrowWithHint);
-  const nodeNames = node === undefined ? await listLabNodeNames(cli, lab) : [node];
+  const [target] = await resolveTargetArguments(cli, lab, nodeArg === undefined ? [] : [nodeArg]).catch(
+    rethrowWithHint,
+  );
+  const nodeNames = target === undefined ? await listLabNodeNames(cli, lab) : [...listTargetNodes(target)];
   // The nodes' states before the action. Only the text output needs them.
   const labNodesBefore = cli.json ? [] : (await cli.engine.list(lab)).nodes;
   const nodesBefore = labNodesBefore.filter((labNode) => nodeNames.includes(labNode.node));
   await warnOfSecondPrimary(cli, nodeAction, lab, nodeNames);
   const forceField = options.force === true ? { force: true } : {};
   const isLabWideAction =
-    node === undefined && (nodeAction === 'stop' || nodeAction === 'start' || nodeAction === 'restart');
+    target === undefined && (nodeAction === 'stop' || nodeAction === 'start' || nodeAction === 'restart');
   if (isLabWideAction) await cli.client.call('lab.act', { lab, action: nodeAction, ...forceField });
+  else if (target?.zoneNodes !== undefined)
+    await cli.client.call('zone.act', { lab, zone: target.node, nodes: nodeNames, action: nodeAction, ...forceField });
   else
     await waitForAll(
       nodeNames.map((name) => cli.client.call('node.act', { lab, node: name, action: nodeAction, ...forceField })),
@@ -100,12 +106,14 @@ function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown
 export async function addMember(
   cli: CliContext,
   lab: string,
-  options: ApprovalOptions & { readonly keep?: true },
+  options: ApprovalOptions & { readonly keep?: true; readonly zone?: string },
 ): Promise<void> {
   await requireEngine(cli);
-  const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
+  const request = { lab, ...(options.zone === undefined ? {} : { zone: options.zone }) };
+  const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', request));
   await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: false });
-  printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
+  const zone = (await cli.engine.list(lab)).nodes.find((one) => one.node === node)?.labels[labelKeys.zone];
+  printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added${zone === undefined ? '' : ` to ${zone}`}`]);
 }
 
 /**

@@ -14,11 +14,13 @@ import { isExistingDirectory, isPathArgument, isRecipeFolder } from '../recipes/
 import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import { isRecipePath } from '../../core/requests/request.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
+import { omitKeys } from '../../../shared/omit-keys.ts';
 
 /** The options of `quorate deploy` that describe the lab. */
 export interface DeployInputOptions {
   readonly name?: string;
   readonly nodes?: string;
+  readonly zones?: string;
   readonly memory?: string;
   readonly on?: string;
   readonly vm?: true;
@@ -179,7 +181,8 @@ function withOptions(
     ...Object.fromEntries(options.set.map((text) => parseSettingOption(text))),
   };
   return {
-    ...input,
+    // `--zones` implies the number of nodes, so it overrides that of a lab file too.
+    ...(options.zones === undefined ? input : { ...omitKeys(input, 'nodes'), zones: options.zones }),
     ...(options.name === undefined ? {} : { name: options.name }),
     ...(options.nodes === undefined ? {} : { nodes: options.nodes }),
     ...(options.memory === undefined ? {} : { memoryMiB: options.memory }),

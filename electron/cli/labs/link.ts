@@ -12,20 +12,21 @@ import {
   type PartitionOptions,
 } from '../../core/links/link-input.ts';
 import { formatLinkFaults } from './link-lines.ts';
-import { resolveNodeArguments } from '../nodes/find-node.ts';
+import { resolveTargetArguments } from '../nodes/find-node.ts';
+import { listTargetNodes } from '../../../shared/verdict/targets.ts';
+import { listDirectionsBetween } from '../../../shared/links/directions.ts';
 
 export type { LinkCommandOptions, PartitionOptions };
 
-/** Runs `quorate link`: injects a fault into the link between two nodes, or heals the link if no fault is given. */
+/** Runs `quorate link`: injects a fault into the links between two nodes or zones, or heals them if no fault is given. */
 export async function runLinkCommand(
   cli: CliContext,
   { lab, ...ends }: { readonly lab: string; readonly from: string; readonly to: string },
   options: LinkCommandOptions,
 ): Promise<void> {
   const fault = parseLinkFault(options);
-  const [from = '', to = ''] = await resolveNodeArguments(cli, lab, [ends.from, ends.to]);
-  const reverseDirection = options.oneWay === true ? [] : [{ from: to, to: from }];
-  const links = [{ from, to }, ...reverseDirection].map((pair) => ({ ...pair, ...fault }));
+  const [from = [], to = []] = (await resolveTargetArguments(cli, lab, [ends.from, ends.to])).map(listTargetNodes);
+  const links = listDirectionsBetween(from, to, options.oneWay === true).map((pair) => ({ ...pair, ...fault }));
   const input = {
     lab,
     links: links.map((link) => ({ ...link, ...pickNetwork(options) })),

@@ -11,7 +11,7 @@ import {
 } from '../../../shared/text/proof-text.ts';
 import { requireEngine, printNote, printResult, requireConsent, formatTable, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { resolveNodeArguments } from '../nodes/find-node.ts';
+import { resolveTargetArguments } from '../nodes/find-node.ts';
 
 /** The options of `quorate prove`. */
 export interface ProveOptions {
@@ -24,7 +24,7 @@ export interface ProveOptions {
 /**
  * Runs `quorate prove`: tests a lab's headline by killing its nodes in turn, and prints what happened, even if the
  * proof ends early.
- * @param nodes the nodes to kill; empty for all
+ * @param nodes the nodes and zones to kill; empty for all
  * @returns the exit code: 1 if the headline promised too much, or if no node could be tested
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
@@ -38,7 +38,7 @@ export async function runProveCommand(
   await requireEngine(cli);
   const request = {
     lab,
-    nodes: [...(await resolveNodeArguments(cli, lab, nodes))],
+    nodes: (await resolveTargetArguments(cli, lab, nodes)).map(({ node }) => node),
     ...(options.force ? { force: true } : {}),
   };
   const preview = await cli.client.call('proof.preview', request);

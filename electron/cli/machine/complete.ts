@@ -4,6 +4,8 @@ import { listRoleNames } from '../../../shared/model/role-words.ts';
 import type { CliContext } from '../cli.ts';
 import { listLabActions } from '../labs/do.ts';
 import { fetchLabSummaries } from '../labs/labs.ts';
+import { listZones } from '../../../shared/model/zones.ts';
+import { nodeActions } from '../../../shared/model/node-action.ts';
 
 /** A command or subcommand of `quorate`, reduced to what shell completion needs. */
 export interface CompletableCommand {
@@ -19,6 +21,9 @@ export interface CompletableCommand {
 
 /** The options whose value is a node. */
 const nodeOptions = ['--target', '--node', '--isolate', '--bridge', '--one-way'];
+
+/** The commands in which a zone can stand for its nodes. */
+const commandsWithZones = new Set([...nodeActions, 'restore', 'disk', 'link', 'partition', 'prove', 'capture']);
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 
@@ -141,7 +146,8 @@ async function completeNodeOrAction(
   const isLabWideAction = actions.some(({ id, on }) => id === typedAction && on === 'lab');
   if (isLabWideAction) return [];
   const { card: recipe } = await cli.client.call('lab.recipe', { lab: lab.name });
-  return [...lab.nodes.map((node) => node.name), ...listRoleNames(recipe?.databases ?? [])];
+  const zones = commandsWithZones.has(command.name) ? listZones(lab.nodes) : [];
+  return [...[...lab.nodes, ...zones].map(({ name }) => name), ...listRoleNames(recipe?.databases ?? [])];
 }
 
 /**

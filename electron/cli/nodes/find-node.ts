@@ -1,31 +1,38 @@
 import { LabError } from '../../../shared/errors.ts';
 import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
-import { resolveNodesViaBackend } from '../../../shared/rpc/resolve-nodes.ts';
+import { resolveTargetsViaBackend } from '../../../shared/rpc/resolve-nodes.ts';
 import { findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { requireLabNodes, requireRunningNode } from '../../engines/nodes/running-node.ts';
 import { requireEngine, printNote, type CliContext, type EngineCliContext } from '../cli.ts';
+import { listTargetNodes, requireSingleNode, type ResolvedTarget } from '../../../shared/verdict/targets.ts';
 
 /**
- * Resolves node arguments, which are names or roles such as `leader`, to node names. Prints to stderr which node each
- * role resolved to.
- * @param port if one of the lab's databases listens on this port, the roles refer to that database
+ * Resolves arguments that are nodes, zones, or roles such as `leader`. Prints to stderr which nodes each role and zone
+ * resolved to.
  * @throws LabError 'input/*' | 'engine/*'
  */
-export async function resolveNodeArguments(
+export async function resolveTargetArguments(
   cli: CliContext,
   lab: string,
-  nodeArgs: readonly string[],
-  port?: number,
-): Promise<readonly string[]> {
-  if (nodeArgs.every(isNumberedNodeName)) return nodeArgs;
-  await requireEngine(cli);
-  return resolveNodesViaBackend(
+  args: readonly string[],
+): Promise<readonly ResolvedTarget[]> {
+  if (!args.every(isNumberedNodeName)) await requireEngine(cli);
+  return resolveTargetsViaBackend(
     cli.client,
-    { lab, words: [...nodeArgs], port },
+    { lab, words: [...args] },
     (sentence) => printNote(cli, sentence),
     cli.signal,
   );
+}
+
+/** Like {@link resolveTargetArguments}, and returns the name of each selected node once. */
+export async function resolveNodeArguments(
+  cli: CliContext,
+  lab: string,
+  args: readonly string[],
+): Promise<readonly string[]> {
+  return [...new Set((await resolveTargetArguments(cli, lab, args)).flatMap(listTargetNodes))];
 }
 
 /** Resolves one node argument, a name or a role, to a node name. Returns undefined if the argument is missing. */
@@ -35,7 +42,7 @@ export async function resolveNodeArgument<Arg extends string | undefined>(
   nodeArg: Arg,
 ): Promise<string | Arg> {
   if (nodeArg === undefined) return nodeArg;
-  const [nodeName] = await resolveNodeArguments(cli, lab, [nodeArg]);
+  const [nodeName] = (await resolveTargetArguments(cli, lab, [nodeArg])).map(requireSingleNode);
   return nodeName ?? nodeArg;
 }
 

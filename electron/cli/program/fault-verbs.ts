@@ -15,6 +15,7 @@ import {
   type WithJsonOption,
   type CommandRunner,
   nodeArgumentHelp,
+  targetArgumentHelp,
 } from './verb-parts.ts';
 import type { DiskOptions } from '../labs/disk.ts';
 
@@ -38,7 +39,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
       .aliases(action === 'reconnect' ? ['restore'] : [])
       .description(nodeCommandHelp[action])
       .argument('<lab>')
-      .argument('[node]', `${nodeArgumentHelp}; default: all nodes of the lab`);
+      .argument('[node]', `${targetArgumentHelp}; default: all nodes of the lab`);
     if (bringsNodeBack(action))
       command.option('--force', 'even if the other nodes would replicate its empty or stale data');
     if (action === 'stop') command.option('--force', 'even if some writes exist only in the memory of these nodes');
@@ -56,7 +57,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
     .command('disk')
     .description('make the disk of a node slow, full or failing, or erase its data')
     .argument('<lab>')
-    .argument('<node...>', nodeArgumentHelp)
+    .argument('<node...>', targetArgumentHelp)
     .option('--slow <duration>', 'each sync takes this much longer, in ms or with a unit')
     .option('--full', 'make the disk full: the servers cannot grow any file')
     .option('--errors', 'each sync fails with an I/O error')
@@ -99,9 +100,9 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
     );
   program
     .command('prove')
-    .description('test the headline: kill each node while a client writes, and restore the lab afterwards')
+    .description('test the headline: kill each node and zone while a client writes, and restore the lab afterwards')
     .argument('<lab>')
-    .argument('[node...]', 'the nodes to kill, by name or role; default: all')
+    .argument('[node...]', 'the nodes, roles or zones to kill; default: all')
     .option(
       '--limit <duration>',
       'time in which writes must work again after a kill, in seconds or with a unit',

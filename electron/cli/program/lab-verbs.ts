@@ -31,6 +31,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
     .argument('<recipe>', 'a recipe, its folder (./NAME), or a lab file (*.quorate.yaml)')
     .option('--name <name>', 'name of the lab')
     .option('--nodes <count>', 'number of nodes: up to 7 or 9, depending on the recipe, and with ovn-raft up to 50')
+    .option('--zones <zones>', 'put the nodes into zones, e.g. east=2,west=1; implies --nodes')
     .option('--memory <size>', 'memory limit of each node, e.g. 1G; a number alone is in MiB')
     .option('--on <engine>', 'where the lab runs: docker, podman, a Docker context, vm, or incus:NAME')
     .option('--vm', 'with --on incus:NAME: virtual machines instead of containers')

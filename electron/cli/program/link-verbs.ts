@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { linkLimits } from '../../../shared/model/link.ts';
 import type { LinkCommandOptions, PartitionOptions } from '../labs/link.ts';
-import { jsonOption, wantsJson, type WithJsonOption, type CommandRunner, nodeArgumentHelp } from './verb-parts.ts';
+import { jsonOption, wantsJson, type WithJsonOption, type CommandRunner, targetArgumentHelp } from './verb-parts.ts';
 
 const networkOption = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
 const forecastOption = () => new Option('--forecast', 'change nothing, and only predict the effect on the databases');
@@ -16,8 +16,8 @@ export function addLinkVerbs(program: Command, runner: CommandRunner): void {
     .command('link')
     .description('delay, drop or throttle the packets between two nodes; without options, repair their link')
     .argument('<lab>')
-    .argument('<from>', nodeArgumentHelp)
-    .argument('<to>', 'another node')
+    .argument('<from>', targetArgumentHelp)
+    .argument('<to>', 'another node or zone')
     .option('--delay <duration>', `in each direction, up to ${linkLimits.delayMs / 1000}s; a number alone is in ms`)
     .option('--jitter <duration>', 'vary the delay by up to this much')
     .option('--loss <percent>', 'percentage of packets to drop')
@@ -37,8 +37,11 @@ export function addLinkVerbs(program: Command, runner: CommandRunner): void {
     .command('partition')
     .description('partition the network of a lab into sides, or into a pattern such as a ring; replaces earlier cuts')
     .argument('<lab>')
-    .argument('[side...]', 'comma-separated nodes; members that are not named form one more side')
-    .option('--isolate [node]', 'cut a node off from the other members: a name, leader (the default) or follower')
+    .argument('[side...]', 'comma-separated nodes or zones; members that are not named form one more side')
+    .option(
+      '--isolate [node]',
+      'cut a node or zone off from the other members: a name, leader (the default) or follower',
+    )
     .option('--bridge [node]', 'split the members into two halves, and let only this node reach both')
     .option(
       '--one-way [node]',

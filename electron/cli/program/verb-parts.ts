@@ -64,3 +64,6 @@ export const addApprovalOptions = (command: Command): Command =>
 
 /** Whether `--json` was passed. */
 export const wantsJson = (options: WithJsonOption<object>) => options.json === true;
+
+/** The help text of an argument that can also select several nodes. */
+export const targetArgumentHelp = 'the name of a node or zone, or a role such as `leader` or `follower`';

@@ -104,11 +104,12 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .command('add')
     .description("add a node with the product's own commands")
     .argument('<lab>')
+    .option('--zone <zone>', 'put the node into this zone, which can be a new one')
     .addOption(yesOption())
     .addOption(allowOption())
     .addOption(keepOption())
     .addOption(jsonOption())
-    .action((lab: string, options: WithJsonOption<{ keep?: true }>) =>
+    .action((lab: string, options: WithJsonOption<{ keep?: true; zone?: string }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addMember(cli, lab, options)),
     );
   member

@@ -14,6 +14,8 @@ import {
 import type { LabWatch } from './lab-watch.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 import { findEngineInterruption } from './engine-interruptions.ts';
+import { toZoneField } from '../../../shared/model/zone-layout.ts';
+import { getLabelledZone } from '../../engines/labels.ts';
 
 /**
  * Builds a lab's entry for lists, from the engine's listing and the lab's last observation. Without an observation, the
@@ -51,6 +53,7 @@ export function buildLabSummary(
       // `outside` marks a node that is not a member of the cluster.
       ...(lastObservation?.nonMemberNodes.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
+      ...toZoneField(lastObservation?.zonesByNodeId.get(node.id) ?? getLabelledZone(node.labels)),
     })),
     databases: lastObservation?.databases ?? [],
     state: stateWithoutObservation === 'unknown' ? (lastObservation?.state ?? 'unknown') : stateWithoutObservation,

@@ -14,11 +14,12 @@ import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
 import { suggestMoreMemory } from '../../engines/nodes/out-of-memory.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import type { FoundResources, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found-resources.ts';
-import { getAuxiliaryRole, hasServerBase, labelKeys } from '../../engines/labels.ts';
+import { getAuxiliaryRole, getLabelledZone, hasServerBase, labelKeys } from '../../engines/labels.ts';
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
 import { findMemberNodes, listNonMemberWarnings, findNonMembers } from './member-nodes.ts';
 import { parseRequestLabel } from './read-lab-request.ts';
+import { toZoneField } from '../../../shared/model/zone-layout.ts';
 
 /** Everything that {@link buildLabView} combines into a view. */
 export interface LabViewInput {
@@ -199,6 +200,8 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
   const knownVersions = reportedVersions.flatMap(([program, version]) =>
     version == null ? [] : [[program, version] as const],
   );
+  // A deploy tells the product about the zones last.
+  const reportedZone = input.isDeploy === true ? undefined : observations?.zones?.get(node.node);
   const disk = observations?.disks?.get(node.node);
   return {
     name: node.node,
@@ -207,6 +210,7 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
     ...(hasServerBase(node.labels) ? {} : { hasOlderImage: true }),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
+    ...toZoneField(reportedZone ?? getLabelledZone(node.labels)),
     state: node.state,
     since: node.state === 'paused' ? exitTracker.pausedSince(node.id) : node.since,
     exitCode: node.exitCode,

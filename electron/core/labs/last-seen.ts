@@ -3,6 +3,7 @@ import type { LabState, LabView, SnapshotPause } from '../../../shared/model/lab
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { isNodeDisconnected } from './lab-view.ts';
+import { noZone } from '../../../shared/model/zone-layout.ts';
 
 /** The part of a lab's last observation that the list of labs shows. */
 export interface LastSeen {
@@ -12,6 +13,8 @@ export interface LastSeen {
   readonly warnings?: readonly Warning[];
   /** The nodes that the product reports as not being members. */
   readonly nonMemberNodes: readonly string[];
+  /** The zone of each container, or `noZone`. It can differ from the container's label. */
+  readonly zonesByNodeId: ReadonlyMap<string, string>;
   readonly snapshotPause?: SnapshotPause | undefined;
   /** A fingerprint of the nodes' states at the time of the observation. */
   readonly nodesFingerprint: string;
@@ -31,6 +34,7 @@ export function toLastSeen(
     databases,
     warnings,
     nonMemberNodes,
+    zonesByNodeId: new Map(nodes.map(({ id, zone = noZone }) => [id, zone])),
     snapshotPause: saving,
     nodesFingerprint: fingerprintNodes(resources),
   };
@@ -41,8 +45,10 @@ export function toLastSeen(
  * been stopped, paused, disconnected or restarted, the databases and warnings are out of date.
  */
 export function dropStaleObservations(lastSeen: LastSeen, resources: FoundResources): LastSeen {
-  const { state, nonMemberNodes, nodesFingerprint } = lastSeen;
-  return nodesFingerprint === fingerprintNodes(resources) ? lastSeen : { state, nonMemberNodes, nodesFingerprint };
+  const { state, nonMemberNodes, zonesByNodeId, nodesFingerprint } = lastSeen;
+  return nodesFingerprint === fingerprintNodes(resources)
+    ? lastSeen
+    : { state, nonMemberNodes, zonesByNodeId, nodesFingerprint };
 }
 
 const fingerprintNodes = ({ nodes }: FoundResources): string =>

@@ -120,7 +120,7 @@ async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partitio
     const auxiliary = getAuxiliaryRole(labels);
     return auxiliary === null ? { name: node } : { name: node, auxiliary };
   });
-  // A partition names nodes or roles. Only a role, such as `leader`, requires the lab to be inspected.
+  // Only a zone or a role, such as `leader`, requires the lab to be inspected.
   const namesOnlyNodes = listNodeReferences(partition).every((word) => nodes.some(({ name }) => name === word));
   const view = namesOnlyNodes
     ? { name: lab, nodes, databases: [] }

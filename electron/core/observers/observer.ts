@@ -30,6 +30,8 @@ export interface Observations {
   readonly answers: ReadonlyMap<string, Observed>;
   /** By node and program: the version that it reports, if it does. */
   readonly versions?: ReadonlyMap<string, Readonly<Record<string, string | null | undefined>>>;
+  /** By node: its zone according to the product, or `noZone`. It takes precedence over the node's label. */
+  readonly zones?: ReadonlyMap<string, string>;
   /** By node: the faults that its disk has now. */
   readonly disks?: ReadonlyMap<string, DiskFaults>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */

@@ -124,6 +124,7 @@ const labRequestKeys: JsonKeys<LabRequest, Json.LabRequest> = {
   recipe: 'text',
   recipeVersion: 'text',
   nodes: 'number',
+  zones: ['text'],
   memoryMiB: 'number',
   settings: 'any',
   on: 'text',

@@ -5,11 +5,12 @@ import { opensNetwork } from '../../../shared/model/open-network.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { NodeCapability, NodeSpec } from '../../engines/specs.ts';
-import { labelKeys, buildLabLabels } from '../../engines/labels.ts';
+import { labelKeys, buildLabLabels, buildZoneLabel } from '../../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
 import type { CurrentLabState } from './lab.ts';
 import type { NetworkRole } from './recipe.ts';
+import { findDeployedZone } from '../../../shared/model/zone-layout.ts';
 
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */
 export interface NodeAddresses<R extends string = string> {
@@ -155,6 +156,7 @@ export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: No
     environment: { ...kind.getEnvironment?.(addresses), ...getNetworkEnvironment(request, kind) },
     labels: {
       ...buildLabLabels(request, { role: 'node', node }),
+      ...buildZoneLabel(findDeployedZone(request, node)),
       ...kind.labels,
       [labelKeys.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
     },

@@ -47,6 +47,13 @@ export interface NodeActionRequest extends ActionRequest {
   readonly node: string;
 }
 
+/** A request to add a node to its lab. */
+export interface JoinRequest {
+  readonly node: string;
+  /** The node's zone, or `noZone`. Only a recipe that `storesZones` has to act on it. */
+  readonly zone?: string | undefined;
+}
+
 /** A request to remove a node from its lab. */
 export interface RemovalRequest {
   readonly node: string;

@@ -15,7 +15,7 @@ import type { DrillWorkloads } from './workloads.ts';
 import type { Observer, ObserveContext } from '../observers/observer.ts';
 import type { SqlClient } from './sql-client.ts';
 import type { RecipeTroubles } from './troubles/trouble.ts';
-import type { ActionRequest, LabContext, RemovalRequest, NodeActionRequest } from './lab.ts';
+import type { ActionRequest, JoinRequest, LabContext, RemovalRequest, NodeActionRequest } from './lab.ts';
 import type { DiskSpec } from './disk.ts';
 import type { ProductVersions } from './versions.ts';
 
@@ -58,7 +58,7 @@ export interface Recipe {
   /** Returns the lab's networks, at least one. The databases and daemons use the first. */
   networks(request: LabRequest): readonly NetworkRole[];
   planDeploy(lab: LabContext): readonly Step[];
-  planAddMember(lab: LabContext & { readonly node: string }): readonly Step[];
+  planAddMember(lab: LabContext & JoinRequest): readonly Step[];
   planRemoveMember(lab: LabContext & RemovalRequest): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
@@ -114,6 +114,8 @@ export interface Recipe {
    * broken.
    */
   readonly respondsWithoutCluster?: true;
+  /** True if the product stores the zones of its members, so that users can change them. See `Observations.zones`. */
+  readonly storesZones?: true;
   /**
    * Returns false if the nodes of such a lab are not joined to a cluster, because the user wants to do that. By default
    * they are joined.

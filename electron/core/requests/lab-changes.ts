@@ -2,6 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { LabRequest, NextAction, Setting } from '../../../shared/model/request.ts';
+import { diffZoneSizes, listMembersBeforeFollowUps } from './zone-changes.ts';
+import { formatZones, noZone } from '../../../shared/model/zone-layout.ts';
 
 /** The current state of a lab, in the terms of a lab file. */
 export interface CurrentLab {
@@ -9,6 +11,8 @@ export interface CurrentLab {
   readonly request: LabRequest;
   /** The lab's present nodes, except auxiliary ones, in numerical order. */
   readonly members: readonly string[];
+  /** The present zone of each node. A node without an entry is in no zone. */
+  readonly zonesByNode?: ReadonlyMap<string, string>;
   /** The follow-ups that have run, whether after the deploy or through `quorate apply`. */
   readonly actions: readonly NextAction[];
 }
@@ -28,7 +32,9 @@ export interface LabFileDiff {
   readonly needsReplace: readonly ImmutableDifference[];
   /** The number of nodes to add. */
   readonly add: number;
-  /** The nodes to remove, which are those with the highest numbers. */
+  /** The zone of each node to add. Missing if the file has no zones. */
+  readonly addZones?: readonly string[];
+  /** The nodes to remove, which are those with the highest numbers in the lab, or in their zones. */
   readonly remove: readonly string[];
   /** The actions to run after nodes have been added or removed. */
   readonly actions: readonly NextAction[];
@@ -47,24 +53,39 @@ export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
 /**
  * Compares an existing lab with a lab file. There are three kinds of difference:
  * - A changed recipe, memory limit, engine target, setting or past follow-up requires a new lab.
- * - A different number of nodes adds or removes members.
+ * - A different number of nodes, in the lab or in a zone, adds or removes members.
  * - Further follow-ups at the end of the file are still to run.
  * @param desired the lab file, with all its defaults filled in
  */
-export function diffLabAgainstFile(
-  { request, members, actions }: CurrentLab,
-  desired: LabRequest,
-  info: RecipeInfo,
-): LabFileDiff {
+export function diffLabAgainstFile(lab: CurrentLab, desired: LabRequest, info: RecipeInfo): LabFileDiff {
+  const { request, members, actions } = lab;
   // The file's follow-ups must begin with those that have already run. The rest are still to run.
   const followUps = desired.then ?? [];
   const pastFollowUps = followUps.slice(0, actions.length);
   const targetNodeCount = desired.nodes + countNetAddedNodes(pastFollowUps);
-  return {
+  const diff = {
     needsReplace: [...listChangedValues(request, desired, info), ...listChangedFollowUps(actions, pastFollowUps)],
     add: Math.max(0, targetNodeCount - members.length),
     remove: members.slice(targetNodeCount).toReversed(),
     actions: followUps.slice(actions.length),
+  };
+  return desired.zones === undefined ? diff : withZoneChanges(diff, lab, desired.zones);
+}
+
+/** Chooses the nodes to add or remove by their zones. To move a node to another zone requires a new lab. */
+function withZoneChanges(diff: LabFileDiff, lab: CurrentLab, desiredZones: readonly string[]): LabFileDiff {
+  // Follow-ups can move nodes to other zones. The file that has deployed such a lab still describes it.
+  const isAsDeployed = diff.add + diff.remove.length === 0 && isDeepStrictEqual(lab.request.zones, desiredZones);
+  if (isAsDeployed && lab.actions.length > 0) return diff;
+  const members = listMembersBeforeFollowUps(lab);
+  const { missingZones, surplusNodes } = diffZoneSizes(members, desiredZones);
+  if (missingZones.length === 0 || surplusNodes.length === 0)
+    return { ...diff, add: missingZones.length, addZones: missingZones, remove: surplusNodes };
+  const zones = members.map(({ zone }) => zone);
+  const labValue = zones.every((zone) => zone === noZone) ? null : formatZones(zones);
+  return {
+    ...diff,
+    needsReplace: [...diff.needsReplace, { key: 'zones', lab: labValue, file: formatZones(desiredZones) }],
   };
 }
 

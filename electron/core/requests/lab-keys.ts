@@ -1,7 +1,7 @@
 import { parseAmount, type AmountSpec } from '../../../shared/amounts/parse-amount.ts';
-import { memoryLimits, maxFollowUpActions, nodeLimits } from '../../../shared/model/request.ts';
+import { memoryLimits, maxFollowUpActions, nodeLimits, type RequestInput } from '../../../shared/model/request.ts';
 import { pickWrittenValues, optional, required, section } from '../../lib/files/shape/section.ts';
-import { listShape, transformShape, refineShape, type YamlShape } from '../../lib/files/shape/shape.ts';
+import { listShape, mapShape, transformShape, refineShape, type YamlShape } from '../../lib/files/shape/shape.ts';
 import {
   amountShape,
   settingValueShape,
@@ -23,6 +23,23 @@ function deferredAmount(limits: AmountSpec): YamlShape<number | string> {
   });
   return { ...lenientShape, description, schema };
 }
+
+const zoneShapesByKind = {
+  map: transformShape(
+    mapShape(rawTextShape, deferredAmount({ unit: '', ...nodeLimits }), 'numbers of nodes by zone'),
+    (entries) => Object.fromEntries(entries),
+  ),
+  list: listShape(rawTextShape, 'a list of zones'),
+  leaf: rawTextShape,
+};
+
+/** The shape of `zones`. `readRequest` validates its names and sizes, which depend on the recipe. */
+const zonesShape: YamlShape<NonNullable<RequestInput['zones']>> = {
+  description: 'numbers of nodes by zone, or a list of zones',
+  placeholder: '',
+  schema: { anyOf: Object.values(zoneShapesByKind).map(({ schema }) => schema) },
+  read: (tree, location) => zoneShapesByKind[tree.kind].read(tree, location),
+};
 
 const followUpShape = refineShape(
   section(
@@ -52,6 +69,11 @@ export const labKeys = {
     deferredAmount({ unit: '', ...nodeLimits }),
     null,
     'The number of nodes. Each recipe has its own default and maximum.',
+  ),
+  zones: optional(
+    zonesShape,
+    null,
+    'Puts the nodes into zones, in the order of their numbers, and implies `nodes`. Give the size of each zone, as in `{east: 2, west: 1}`, or the zone of each node, as in `[east, west, east]`.',
   ),
   memoryMiB: optional(
     deferredAmount(memoryLimits),

@@ -1,5 +1,5 @@
 import { actionField, LabError, toWireError } from '../../../shared/errors.ts';
-import { listLabFileActions, memberActions } from '../../../shared/model/member-actions.ts';
+import { listLabFileActions, memberActions, pickRequestedZone } from '../../../shared/model/member-actions.ts';
 import type { ActionInfo, RecipeInfo } from '../../../shared/model/recipe.ts';
 import {
   nodeLimits,
@@ -14,6 +14,7 @@ import { ErrorCollector } from '../../lib/error-collector.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { validateSettings, truncateUserInput } from './read-settings.ts';
 import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
+import { requireZoneName } from './read-zones.ts';
 
 /** An action as the user requested it. Missing settings get their defaults. */
 export interface ActionInput {
@@ -123,6 +124,11 @@ export function validateFollowUps(
       throw new LabError('input/invalid', message, { field: fieldNames.action });
     }
     nodes = listNodesAfter(nodes, actionInfo.id, node, fieldNames.action);
+    if (actionInfo.id === memberActions.add.id) {
+      const { zone } = pickRequestedZone(settings);
+      if (zone !== undefined) requireZoneName(zone, recipeInfo, `${fieldNames.settings}.zone`);
+      return { do: actionInfo.id, with: pickRequestedZone(settings) };
+    }
     const checkSettings = recipe.actions?.find((candidate) => candidate.info.id === actionInfo.id)?.check;
     try {
       checkSettings?.({ request, settings });

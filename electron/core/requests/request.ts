@@ -16,6 +16,8 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import { collectSettings, truncateUserInput } from './read-settings.ts';
 import { validateFollowUps, type RecipeRules } from './read-actions.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
+import { assertZonesMatchNodes, readZones } from './read-zones.ts';
+import { noZone } from '../../../shared/model/zone-layout.ts';
 
 /** What is needed to validate a deploy request. */
 export interface RequestContext {
@@ -37,12 +39,11 @@ export interface RequestContext {
 export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
   const parsed = v.safeParse(requestInput, input);
   if (!parsed.success) throw parsed.issues.map(toTypeError).reduce(joinErrors);
-  const { recipe: recipeName, recipeVersion, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
+  const { recipe: recipeName, recipeVersion, name, memoryMiB, settings, on, vm, then } = parsed.output;
   const recipe = getRequestedRecipe({ recipe: recipeName, recipeVersion }, context);
   const { info } = recipe;
   const { kind } = info;
   const errors = new ErrorCollector();
-  const nodeBounds = { unit: '', ...getNodeLimits(info) };
   // If its function throws, `errors.attempt` records the error and returns its second argument as a placeholder, so
   // that validation continues and finds all errors.
   const request = {
@@ -52,8 +53,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
     ),
     recipe: kind,
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
-    // If the number is invalid, continue with the maximum, so that no follow-up action is refused merely because of it.
-    nodes: errors.attempt(() => requireAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
+    ...collectNodesAndZones(parsed.output, info, errors),
     memoryMiB: errors.attempt(
       () => requireAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
       0,
@@ -75,6 +75,22 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : recipeWithoutChecks, request, errors);
   errors.throwIfAny();
   return followUps.length === 0 ? request : { ...request, then: followUps };
+}
+
+/** Reads the number of nodes and their zones, which imply that number. Errors are added to `errors`. */
+function collectNodesAndZones(
+  { nodes: nodesInput, zones: zonesInput }: RequestInput,
+  info: RecipeRules['info'],
+  errors: ErrorCollector,
+): Pick<LabRequest, 'nodes' | 'zones'> {
+  const bounds = { unit: '', ...getNodeLimits(info) };
+  const zones = zonesInput === undefined ? null : errors.attempt(() => readZones(zonesInput, info), null);
+  // If the number is unknown, continue with the maximum, so that no follow-up action is refused merely because of it.
+  const impliedCount = zonesInput === undefined ? info.defaultNodes : (zones?.length ?? bounds.max);
+  const nodes = errors.attempt(() => requireAmount(nodesInput ?? impliedCount, bounds, 'nodes'), null);
+  if (nodes === null || zones === null) return { nodes: nodes ?? bounds.max };
+  errors.attempt(() => assertZonesMatchNodes(zones, nodes), undefined);
+  return zones.every((zone) => zone === noZone) ? { nodes } : { nodes, zones };
 }
 
 /**
@@ -100,7 +116,7 @@ function toTypeError(issue: v.BaseIssue<unknown>): LabError {
   const isUnknownKey = issue.type === 'strict_object' && issue.expected === 'never';
   if (!isUnknownKey)
     return new LabError('input/invalid', `\`${field}\` has the wrong type: ${issue.message}`, { field });
-  const fix = 'Available options: recipe, name, nodes, memoryMiB, settings, on, vm, then.';
+  const fix = 'Available options: recipe, name, nodes, zones, memoryMiB, settings, on, vm, then.';
   return new LabError('input/unknown', `There is no option \`${field}\`.`, { field, fix });
 }
 

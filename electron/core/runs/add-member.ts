@@ -14,6 +14,8 @@ import { chooseNewNodeImage, getLabImages, imageStep, findImageInUse, withBaseOf
 import { planInspectTimeoutMs, readLab, type LabWithRecipe } from './read-lab.ts';
 import { refuseDuringRecovery } from './recovery/retained-nodes.ts';
 import { refuseAnyCut } from './refuse-cuts.ts';
+import { chooseJoinZone, withNodeZones } from './node-zones.ts';
+import type { JoinRequest } from '../recipes/lab.ts';
 
 /** Whether the lab's nodes are joined into a cluster. True unless the recipe says otherwise for this request. */
 const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster?.(request) ?? true;
@@ -52,14 +54,18 @@ function isElecting({ databases }: LabView): boolean {
  * then the recipe's changes. A failed join is undone, so each change whose undo could break the cluster gets a guard.
  * @throws LabError 'input/invalid' if the node cannot join
  */
-export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
+export async function buildJoinSteps(
+  deps: RunsDeps,
+  lab: LabWithRecipe,
+  { node, zone = chooseJoinZone(lab, node) }: JoinRequest,
+): Promise<readonly Step[]> {
   const { recipe, ...labState } = lab;
   const { request, resources, view } = labState;
   refuseAnyCut(request.name, resources, 'A node cannot be added');
   await refuseDuringRecovery(deps, request.name);
   const { image, buildSteps, isInUse } = await chooseImage(deps, lab);
   if (view !== null && formsCluster(lab)) assertNodeCanJoin(view);
-  const plan = recipe.planAddMember({ ...labState, image, node });
+  const plan = withNodeZones(recipe.planAddMember({ ...labState, image, node, zone }), new Map([[node, zone]]));
   const steps = isInUse === true ? withBaseOfExistingNodes(plan, resources) : plan;
   refuseIfNeededNodeIsDown(lab, steps, node);
   const changes = steps.filter((step) => !isCheckStep(step));

@@ -16,6 +16,7 @@ import { refuseSecondCluster } from './recovery/retained-nodes.ts';
  * 3. Only if so, inspect the lab and run the guard, because the inspection takes longer than the start itself.
  * @param nodeNames the nodes to act on; by default all nodes of the lab
  * @param isImplied whether the start is a side effect of another command, rather than requested directly
+ * @param zone the zone by which the user has named the nodes
  * @throws LabError 'input/invalid' if a replica with less data would become the replication source of the others
  */
 export async function guardNodeReturn(
@@ -23,7 +24,7 @@ export async function guardNodeReturn(
   lab: string,
   action: NodeAction,
   nodeNames?: readonly string[],
-  { isImplied = false } = {},
+  { isImplied = false, zone }: { readonly isImplied?: boolean; readonly zone?: string | undefined } = {},
 ): Promise<void> {
   if (!bringsNodeBack(action)) return;
   const resources = await deps.labs.requireResources(lab);
@@ -39,7 +40,7 @@ export async function guardNodeReturn(
     deps,
     lab,
     returningNodes.map(({ node }) => node),
-    formatForceCommand(lab, action, nodeNames),
+    formatForceCommand(lab, action, nodeNames, zone),
   );
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
@@ -58,7 +59,7 @@ export async function guardNodeReturn(
   await guardDirectChange(
     deps,
     { lab, found: resources, comparer },
-    formatForceCommand(lab, action, nodeNames),
+    formatForceCommand(lab, action, nodeNames, zone),
     ({ databases }) =>
       databases.flatMap((database) =>
         returningNodes.map((returningNode): GuardedChange => ({ kind: 'start', database, ...returningNode })),
@@ -69,9 +70,15 @@ export async function guardNodeReturn(
 /**
  * Checks for data loss before nodes are shut down, since users expect a clean shutdown to keep their data.
  * @param nodeNames the nodes to stop; by default all nodes of the lab
+ * @param zone the zone by which the user has named the nodes
  * @throws LabError 'input/invalid' if some writes exist only in the memory of these nodes
  */
-export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readonly string[]): Promise<void> {
+export async function guardStop(
+  deps: GuardDeps,
+  lab: string,
+  nodeNames?: readonly string[],
+  zone?: string,
+): Promise<void> {
   const resources = await deps.labs.requireResources(lab);
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
@@ -90,7 +97,7 @@ export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readon
   await guardDirectChange(
     deps,
     { lab, found: resources, comparer },
-    formatForceCommand(lab, 'stop', nodeNames),
+    formatForceCommand(lab, 'stop', nodeNames, zone),
     ({ databases }) =>
       databases.flatMap((database): readonly GuardedChange[] => {
         const stopsPrimary = database.replicas.some(
@@ -108,8 +115,9 @@ export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readon
 }
 
 /** Formats the command that performs the action despite the guard, for the fix of a refusal. */
-function formatForceCommand(lab: string, action: NodeAction, nodeNames: readonly string[] = []): string {
-  return `\`${['quorate', action, lab, ...(nodeNames.length === 1 ? nodeNames : []), '--force'].join(' ')}\` in a shell`;
+function formatForceCommand(lab: string, action: NodeAction, nodeNames: readonly string[] = [], zone?: string): string {
+  const target = zone ?? (nodeNames.length === 1 ? nodeNames : []);
+  return `\`${['quorate', action, lab, target, '--force'].flat().join(' ')}\` in a shell`;
 }
 
 /** Whether a command applies to a node. Without a list of names, it applies to all. */

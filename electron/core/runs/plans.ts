@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { formatActionTitleWithNode, formatBringBackTitle } from '../../../shared/text/action-title.ts';
 import { findRejoinRemedy } from '../../../shared/verdict/second-primary.ts';
-import { memberActions } from '../../../shared/model/member-actions.ts';
+import { memberActions, pickRequestedZone } from '../../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../../shared/model/request.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
@@ -31,11 +31,12 @@ import { refuseAnyCut, checkRemovalAgainstCuts } from './refuse-cuts.ts';
 import { getLabRecipe } from '../recipes/catalogue.ts';
 import { foreignVoterGuardSteps } from '../recipes/guard/foreign-voter.ts';
 import { resolveLabNodeNames } from '../labs/resolve-node-names.ts';
-import type { RemovalRequest } from '../recipes/lab.ts';
+import type { JoinRequest, RemovalRequest } from '../recipes/lab.ts';
 import { buildJoinSteps, readLabForJoin } from './add-member.ts';
 import { getRecoveryAdvice, findResumedRecovery, withRecoveryRecord } from './recovery/retained-nodes.ts';
 import { withBaselineRenewal } from './renew-baseline.ts';
 import { endReplacements } from './snapshots/replaced-disks.ts';
+import { mapCurrentZones, withNodeZones } from './node-zones.ts';
 
 /**
  * Creates the plan for each kind of run, from the lab's current objects in the engine and, where needed, a fresh view
@@ -159,15 +160,16 @@ export class RunPlanner {
   /** Plans the steps of one follow-up action. */
   async #planFollowUpSteps(request: LabRequest, action: NextAction, index: number): Promise<readonly Step[]> {
     const { name: lab } = request;
-    if (action.do === memberActions.add.id) return this.#planJoinSteps(lab, getAddedNodeName(request, index));
+    if (action.do === memberActions.add.id)
+      return this.#planJoinSteps(lab, { node: getAddedNodeName(request, index), ...pickRequestedZone(action.with) });
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#planRemovalSteps(lab, { node: action.on, force: action.with['force'] === true });
     const [target] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
     return (await this.planActionSteps(lab, { action: action.do, node: target?.node, settings: action.with })).steps;
   }
 
-  async #planJoinSteps(lab: string, node: string, followsRemoval = false): Promise<readonly Step[]> {
-    return buildJoinSteps(this.deps, await readLabForJoin(this.deps, lab, followsRemoval), node);
+  async #planJoinSteps(lab: string, joinRequest: JoinRequest, followsRemoval = false): Promise<readonly Step[]> {
+    return buildJoinSteps(this.deps, await readLabForJoin(this.deps, lab, followsRemoval), joinRequest);
   }
 
   async #planRemovalSteps(lab: string, removalRequest: RemovalRequest): Promise<readonly Step[]> {
@@ -203,8 +205,9 @@ export class RunPlanner {
    * Plans adding a node to the cluster.
    * @param followsRemoval whether a member has just left, so that the cluster may first need time to recover
    */
-  async addMember(lab: string, node: string, followsRemoval = false): Promise<RunPlan> {
-    const planSteps = () => this.#planJoinSteps(lab, node, followsRemoval);
+  async addMember(lab: string, joinRequest: JoinRequest, followsRemoval = false): Promise<RunPlan> {
+    const { node } = joinRequest;
+    const planSteps = () => this.#planJoinSteps(lab, joinRequest, followsRemoval);
     const joinSteps = await planSteps();
     return {
       kind: 'add-node',
@@ -313,9 +316,10 @@ export class RunPlanner {
         ? undefined
         : findRejoinRemedy(labState.view, node, [action.info])?.backAs;
     const request = { ...labState, ...overrides, node, settings };
+    const steps = withNodeZones(planAction(action, request), mapCurrentZones(labState));
     return {
       title: rejoinRole === undefined || node === null ? title : formatBringBackTitle(node, rejoinRole),
-      steps: withBaselineRenewal(this.deps, action, request, planAction(action, request)),
+      steps: withBaselineRenewal(this.deps, action, request, steps),
       ...(action.listDeletedNodes && { nodesToDelete: action.listDeletedNodes(request) }),
     };
   }

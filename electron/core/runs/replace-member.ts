@@ -3,7 +3,7 @@ import { getTally } from '../../../shared/verdict/quorum.ts';
 import { listMembersWithoutContainer } from '../labs/members-without-container.ts';
 import { readLabRequest } from '../labs/read-lab-request.ts';
 import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
-import type { RemovalRequest } from '../recipes/lab.ts';
+import type { JoinRequest, RemovalRequest } from '../recipes/lab.ts';
 import { assertStepsApproved } from './approval.ts';
 import type { RunsDeps } from './deps.ts';
 import type { RunPlanner } from './plans.ts';
@@ -15,6 +15,7 @@ import { isCheckStep, type Step } from '../steps/step.ts';
 import { buildJoinSteps, readLabForJoin } from './add-member.ts';
 import { waitForNodesToRespond } from './recovery/finish.ts';
 import { buildRetainDiskSteps, getReplacementAdvice } from './snapshots/replaced-disks.ts';
+import { mapCurrentZones } from './node-zones.ts';
 
 /** Formats the title of the run that replaces a node. */
 export const formatReplaceTitle = (lab: string, node: string): string => `Replace ${node} in ${lab}`;
@@ -23,7 +24,7 @@ export const formatReplaceTitle = (lab: string, node: string): string => `Replac
 const parseNodeNumber = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?.[1]);
 
 /**
- * Plans the replacement of a node by an empty node with the same name. The run has three phases:
+ * Plans the replacement of a node by an empty node with the same name and zone. The run has three phases:
  * 1. Run the checks of the join and build its image, so that nothing is removed if the join would be refused.
  * 2. Remove the old node. Its disk is retained until the new node works.
  * 3. Plan and run the join.
@@ -52,7 +53,10 @@ export async function planReplace(
   if (!needsRemoval && !isResumingReplacement && !hasPlausibleNumber)
     throw createNoSuchNodeError(lab, node, resources.nodes);
   refuseAnyCut(lab, resources, 'A node cannot be replaced');
-  if (!needsRemoval) return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: false });
+  const remainingWork = isResumingReplacement ? interruptedChange.rest : undefined;
+  const recordedZone = remainingWork?.do === 'replace-member' ? remainingWork.zone : undefined;
+  const zone = recordedZone ?? mapCurrentZones(labState).get(node);
+  if (!needsRemoval) return planJoin(deps, planner, lab, { node, zone }, { hasOldNodeJustLeft: false });
   // Creating the new node needs the user's approval of the recipe, as a deploy does. So before anything is removed,
   // plan a deploy as if the lab had no nodes, only to check that approval.
   const freshDeploySteps = recipe.planDeploy({ ...labState, ...emptyLab });
@@ -74,13 +78,13 @@ export async function planReplace(
     resumeRecord: {
       title,
       containers: listContainerIds(resources, [node]),
-      rest: { do: 'replace-member', node, old: oldContainerId },
+      rest: { do: 'replace-member', node, old: oldContainerId, zone },
     },
     getFailureAdvice: () => getReplacementAdvice(deps, lab, node),
     // After the removal, the run continues with the join.
     planNext: () => {
       removalPlan.closeTerminals();
-      return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: true });
+      return planJoin(deps, planner, lab, { node, zone }, { hasOldNodeJustLeft: true });
     },
   };
 }
@@ -97,7 +101,7 @@ function isNodeNumberInRange(lab: string, resources: LabWithRecipe['resources'],
 
 /** Builds the steps of the join that can run before the removal: its checks, and the build of its image. */
 async function buildJoinPreflightSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
-  const joinSteps = await buildJoinSteps(deps, predictAfterRemoval(lab, node), node);
+  const joinSteps = await buildJoinSteps(deps, predictAfterRemoval(lab, node), { node });
   return joinSteps
     .filter((step) => isCheckStep(step) || step.kind === 'image')
     .map((step) => ({ ...step, id: `before:${step.id}` }));
@@ -129,7 +133,7 @@ export async function planRestOfReplace(
   if (newContainer === undefined) return planReplace(deps, planner, lab, { node, force: false });
   if (newContainer.state !== 'running' && newContainer.state !== 'created') return null;
   await waitForNodesToRespond(deps.labs, lab, (await readLab(deps, lab)).recipe);
-  return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: true });
+  return planJoin(deps, planner, lab, { node }, { hasOldNodeJustLeft: true });
 }
 
 /**
@@ -140,10 +144,10 @@ async function planJoin(
   deps: RunsDeps,
   planner: RunPlanner,
   lab: string,
-  node: string,
+  { node, zone }: JoinRequest,
   { hasOldNodeJustLeft }: { readonly hasOldNodeJustLeft: boolean },
 ): Promise<RunPlan> {
-  const plan = await planner.addMember(lab, node, hasOldNodeJustLeft);
+  const plan = await planner.addMember(lab, { node, zone }, hasOldNodeJustLeft);
   return {
     ...plan,
     title: formatReplaceTitle(lab, node),

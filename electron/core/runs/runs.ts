@@ -39,6 +39,7 @@ import { planReplace, formatReplaceTitle } from './replace-member.ts';
 import { formatDiskFaultTitle } from '../../../shared/model/disk.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.ts';
+import { requireZoneName } from '../requests/read-zones.ts';
 
 /**
  * The entry point for every change that a user can request for a lab: deploy, finish, membership changes, actions,
@@ -133,13 +134,16 @@ export class Runs extends LiveRuns {
 
   /**
    * Adds a node with the lowest free name.
+   * @param zone an existing zone, or a valid name for a new one
    * @throws LabError 'input/invalid' if the lab has the maximum number of nodes, or a member without a container
    */
-  async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
+  async addMember(lab: string, zone?: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
     const { found: resources, view } = await inspectLab(this.deps, lab);
-    const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, resources), resources)?.info.maxNodes;
-    const node = chooseFreeNodeName(resources, listMembersWithoutContainer(resources, view), maxNodes);
+    const info = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, resources), resources)?.info;
+    const isNewZone = zone !== undefined && view.nodes.every((one) => one.zone !== zone);
+    if (isNewZone && info !== undefined) requireZoneName(zone, info, 'zone');
+    const node = chooseFreeNodeName(resources, listMembersWithoutContainer(resources, view), info?.maxNodes);
     const runId = await this.beginChange(
       {
         kind: 'add-node',
@@ -148,7 +152,7 @@ export class Runs extends LiveRuns {
         equivalentRemedy: { do: 'add-member' },
         work: { kind: 'join', nodes: [node] },
       },
-      (planner) => planner.addMember(lab, node),
+      (planner) => planner.addMember(lab, { node, zone }),
     );
     return { runId, node };
   }
@@ -302,9 +306,9 @@ export class Runs extends LiveRuns {
    * Refuses a node action that would lose data: a stop ({@link guardStop}), or an action that brings nodes back
    * ({@link guardNodeReturn}).
    */
-  async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
+  async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[], zone?: string): Promise<void> {
     const deps = await this.getLabDeps(lab);
-    await (action === 'stop' ? guardStop(deps, lab, nodes) : guardNodeReturn(deps, lab, action, nodes));
+    await (action === 'stop' ? guardStop(deps, lab, nodes, zone) : guardNodeReturn(deps, lab, action, nodes, { zone }));
   }
 
   /**

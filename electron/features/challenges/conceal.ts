@@ -6,7 +6,7 @@ import type { RpcHandlers } from '../../lib/rpc/handlers.ts';
 import type { Challenges } from './challenges.ts';
 import { concealLabSummary, concealLabView } from './concealed-lab.ts';
 import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
-import { resolveNode } from '../../../shared/verdict/roles.ts';
+import { resolveTargets } from '../../../shared/verdict/targets.ts';
 
 /**
  * Wraps the RPC handlers for the app and the command line, so that they do not reveal the trouble of a running
@@ -73,8 +73,8 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
         challenges,
         await calls['lab.inspect']({ lab: input.lab, usage: false, warnings: false }, signal),
       );
-      return input.words.map((word) =>
-        isNumberedNodeName(word) ? { node: word, explanation: null } : resolveNode(view, word),
+      return input.words.flatMap((word) =>
+        isNumberedNodeName(word) ? { node: word, explanation: null } : resolveTargets(view, [word]),
       );
     },
     'forward.open': async (input, signal) =>

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { InterruptedActionChoice } from '../../../shared/model/lab-file.ts';
-import { memberActions } from '../../../shared/model/member-actions.ts';
+import { memberActions, pickRequestedZone } from '../../../shared/model/member-actions.ts';
 import type { NextAction } from '../../../shared/model/request.ts';
 import { resolveNodesViaBackend } from '../../../shared/rpc/resolve-nodes.ts';
 import { formatActionLine } from '../../core/requests/lab-changes.ts';
@@ -64,7 +64,8 @@ export async function applyPlan(
     sequenceNumber++;
     return writeAppliedActions(engine, lab, { ...progress, seq: sequenceNumber });
   };
-  for (let added = 0; added < changes.add; added++) await follow(await start({ do: memberActions.add.id, with: {} }));
+  for (let added = 0; added < changes.add; added++)
+    await follow(await start({ do: memberActions.add.id, with: { zone: changes.addZones?.[added] ?? '' } }));
   for (const node of changes.remove) await follow(await start({ do: memberActions.remove.id, on: node, with: {} }));
   let completedActions = storedProgress.actions;
   for (const [index, action] of changes.actions.entries()) {
@@ -98,7 +99,8 @@ async function startAction(
     report,
     signal,
   );
-  if (actionId === memberActions.add.id) return withApproval(() => client.call('member.add', { lab }));
+  if (actionId === memberActions.add.id)
+    return withApproval(() => client.call('member.add', { lab, ...pickRequestedZone(settings) }));
   if (actionId === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
   return client.call('lab.action', { lab, action: actionId, ...(node === undefined ? {} : { node }), settings });

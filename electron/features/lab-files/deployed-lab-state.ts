@@ -6,8 +6,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { CurrentLab } from '../../core/requests/lab-changes.ts';
 import { readAppliedActions, type AppliedActions } from '../../core/runs/recovery/applied-actions.ts';
 import type { BackendClient } from '../../../shared/rpc/client.ts';
-import type { Catalogue } from '../../core/recipes/catalogue.ts';
+import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 import type { Engine } from '../../engines/engine.ts';
+import { mapCurrentZones } from '../../core/runs/node-zones.ts';
 
 /** What exporting and applying a lab file need. */
 export interface LabFileDeps {
@@ -42,4 +43,17 @@ export async function readDeployedLabState(
   const followUps = request.then ?? [];
   const actions = [...followUps, ...appliedActions.actions];
   return { request, members: members.toSorted(compareNames), actions, appliedActions, resources };
+}
+
+/** Adds the present zones to a lab's state. The lab is only inspected if its product stores the zones. */
+export async function withCurrentZones(
+  { client, recipes }: Omit<LabFileDeps, 'engine'>,
+  lab: DeployedLabState,
+): Promise<DeployedLabState> {
+  const { request, resources } = lab;
+  const storesZones = findLabRecipe(recipes, request, resources)?.storesZones === true;
+  const view = storesZones
+    ? await client.call('lab.inspect', { lab: request.name, usage: false, warnings: false })
+    : null;
+  return { ...lab, zonesByNode: mapCurrentZones({ resources, view }) };
 }

@@ -4,7 +4,7 @@ import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 import { readRequest } from '../../core/requests/request.ts';
 import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
-import { readDeployedLabState, type LabFileDeps } from './deployed-lab-state.ts';
+import { readDeployedLabState, withCurrentZones, type LabFileDeps } from './deployed-lab-state.ts';
 
 /**
  * Builds a lab file that would deploy the lab again, with warnings if the file would not reproduce it.
@@ -16,7 +16,10 @@ export async function exportDeployedLab(
 ): Promise<ExportedLabFile> {
   const currentLab = await readDeployedLabState(engine, lab);
   if (currentLab === null) throw createUnknownLabError(lab);
-  const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.resources).info);
+  const labFile = exportLabFile(
+    await withCurrentZones({ client, recipes }, currentLab),
+    getLabRecipe(recipes, currentLab.request, currentLab.resources).info,
+  );
   const { card: recipeCard, changed: recipeChangeText } = await client.call('lab.recipe', { lab });
   // A recipe folder that the user has not added to the list of recipes cannot be deployed by name, so export its path.
   const unlistedFolder = recipeCard?.version?.origin === 'folder' ? recipeCard.version.folder : undefined;

@@ -3,7 +3,7 @@ import type { LabFileChange } from '../../../shared/model/lab-file.ts';
 import { listLabFileActions } from '../../../shared/model/member-actions.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { NextAction, RequestInput, Setting } from '../../../shared/model/request.ts';
-import { plural } from '../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
 import {
   countNetAddedNodes,
   diffLabAgainstFile,
@@ -12,7 +12,7 @@ import {
 } from '../../core/requests/lab-changes.ts';
 import { truncateUserInput } from '../../core/requests/read-settings.ts';
 import { getRequestedRecipe, readRequest } from '../../core/requests/request.ts';
-import type { DeployedLabState, LabFileDeps } from './deployed-lab-state.ts';
+import { withCurrentZones, type DeployedLabState, type LabFileDeps } from './deployed-lab-state.ts';
 
 /** The changes that would make a lab match a lab file. */
 export interface ApplyPlan {
@@ -33,8 +33,9 @@ export async function planApply(
   // If the file gives no node count, use the lab's count, without the nodes that its actions have added. The recipe's
   // default could be lower, and apply would then remove nodes.
   const nodeCount = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
+  const hasZones = input.zones !== undefined;
   // `takenNames` is empty, because the lab's own name must not count as taken.
-  const desiredRequest = readRequest({ ...input, nodes: nodeCount }, { recipes, takenNames: [] });
+  const desiredRequest = readRequest(hasZones ? input : { ...input, nodes: nodeCount }, { recipes, takenNames: [] });
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
   // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
   const engineTarget =
@@ -43,14 +44,25 @@ export async function planApply(
     (await client.call('engine.look', {})).engine ??
     '';
   const labWithTarget = { ...currentLab, request: { ...currentLab.request, on: engineTarget } };
-  const changes = diffLabAgainstFile(labWithTarget, desiredRequest, info);
+  const changes = diffLabAgainstFile(
+    hasZones ? await withCurrentZones({ client, recipes }, labWithTarget) : labWithTarget,
+    desiredRequest,
+    info,
+  );
   // `changes.actions` omits the actions that earlier applies have completed, so an interrupted one comes first.
   const interruptedAction = currentLab.appliedActions.interrupted ? (changes.actions[0] ?? null) : null;
   return { currentLab, changes, losses: listDataLosses(changes, info), interruptedAction };
 }
 
 /** Lists the differences for the user: first those that need a new lab, then the changes in their order. */
-export function listPlannedChanges({ needsReplace, add, remove, actions }: LabFileDiff): readonly LabFileChange[] {
+export function listPlannedChanges({
+  needsReplace,
+  add,
+  addZones,
+  remove,
+  actions,
+}: LabFileDiff): readonly LabFileChange[] {
+  const zonesText = addZones === undefined ? '' : ` to ${formatList([...new Set(addZones)])}`;
   const formatValue = (value: Setting | null) =>
     value === null ? 'nothing' : truncateUserInput(JSON.stringify(value));
   return [
@@ -58,7 +70,7 @@ export function listPlannedChanges({ needsReplace, add, remove, actions }: LabFi
       kind: 'needs-new-lab',
       text: `${key}: ${formatValue(lab)} in the lab, ${formatValue(file)} in the file`,
     })),
-    ...(add === 0 ? [] : [{ kind: 'add', text: `add ${add} ${plural(add, 'node', 'nodes')}` } as const]),
+    ...(add === 0 ? [] : [{ kind: 'add', text: `add ${add} ${plural(add, 'node', 'nodes')}${zonesText}` } as const]),
     ...remove.map((node): LabFileChange => ({ kind: 'remove', text: `remove ${node}` })),
     ...actions.map((action): LabFileChange => ({
       kind: 'action',

@@ -66,6 +66,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     // The daemons respond even if they have not joined a cluster.
     respondsWithoutCluster: true,
+    storesZones: true,
     formsCluster: ({ settings }) => settings['form'] !== false,
   });
 }

@@ -38,6 +38,7 @@ import { failIfNodeHasLocalData } from './local-data.ts';
 import { sortByConnectivity } from '../../core/recipes/across-cuts.ts';
 import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
 import { importTinyImageStep } from './tiny-image.ts';
+import { alternateZones, failureDomainSteps, getIntendedZone } from './zones.ts';
 
 /**
  * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. One node bootstraps the
@@ -61,7 +62,7 @@ export function planLxdDeployment(dialect: LxdLabDialect, lab: LabContext): read
   // The peer is the node that the others contact: an existing member, or else the node that will bootstrap the cluster.
   const peer = nodes.find(({ node }) => node === choosePeerMember(lab, members)) ?? nodes[0];
   if (peer === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const nonMembers = nodes.filter(({ node }) => !members.has(node));
+  const nonMembers = alternateZones(lab, nodes).filter(({ node }) => !members.has(node));
   const joiningNodes = nonMembers.filter(({ node }) => node !== peer.node);
   const nodesThatHaveRun = new Set(listNodesThatHaveRun(lab.resources));
   const interruptedNodes = nonMembers.filter(({ node }) => nodesThatHaveRun.has(node));
@@ -89,6 +90,12 @@ export function planLxdDeployment(dialect: LxdLabDialect, lab: LabContext): read
     ),
     // The import comes after the joins, each of which would otherwise copy the image before it returns.
     ...(settings.instances ? [{ ...importTinyImageStep(dialect, [peer.node]), runsWithPrevious: true as const }] : []),
+    ...failureDomainSteps(
+      dialect,
+      lab.view,
+      peer.node,
+      nodes.map(({ node }) => ({ node, zone: getIntendedZone(lab, node) })),
+    ),
   ];
 }
 

@@ -32,7 +32,7 @@ import { buildLxdNodeKind } from './nodes.ts';
 import { listNodesAwaitingUpgrade, planLastOutdatedRemoval } from './remove-last-outdated.ts';
 import { readLxdSettings } from './settings.ts';
 import { guardLocalData } from './local-data.ts';
-import type { RemovalRequest } from '../../core/recipes/lab.ts';
+import type { JoinRequest, RemovalRequest } from '../../core/recipes/lab.ts';
 import { needsForcedRemoval } from '../../core/recipes/removal.ts';
 import { memberConfigStep } from './member-config.ts';
 import {
@@ -41,16 +41,15 @@ import {
   hasOnlyCopyOfTinyImage,
   importTinyImageStep,
 } from './tiny-image.ts';
+import { failureDomainSteps } from './zones.ts';
+import { noZone } from '../../../shared/model/zone-layout.ts';
 
 /**
  * Plans adding a node to an LXD or Incus lab: creates its container and joins it with a token. In a lab that does not
  * form a cluster, the node only starts. In a retry, the node may already exist, and may even have joined.
  */
-export function planLxdMemberAddition(
-  dialect: LxdLabDialect,
-  lab: LabContext & { readonly node: string },
-): readonly Step[] {
-  const { request, subnets, image, node } = lab;
+export function planLxdMemberAddition(dialect: LxdLabDialect, lab: LabContext & JoinRequest): readonly Step[] {
+  const { request, subnets, image, node, zone = noZone } = lab;
   const settings = readLxdSettings(dialect, request);
   const addresses = getNodeAddresses(node, subnets);
   const members = listLxdMemberNodes(lab);
@@ -89,6 +88,7 @@ export function planLxdMemberAddition(
         ]),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, lab.view, peer, node),
+    ...failureDomainSteps(dialect, lab.view, peer, [{ node, zone }]),
   ];
 }
 

@@ -7,7 +7,7 @@ import type { LabDocument } from '../../model/recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../../model/request.ts';
 import type { NodeCommandTemplates } from '../../node-command-templates.ts';
 import { labNameInput, runIdInput, labAndForceFields } from '../names.ts';
-import type { ResolvedNode } from '../../verdict/roles.ts';
+import type { ResolvedTarget } from '../../verdict/targets.ts';
 
 const memberRemovalInput = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
 const actionInput = v.strictObject({
@@ -73,12 +73,19 @@ export const labCalls = {
   'lab.act': v.strictObject({ ...labAndForceFields, action: v.picklist(['stop', 'start', 'restart']) }),
   /** Changes the state of one node, e.g. kills or pauses it. */
   'node.act': v.strictObject({ ...labAndForceFields, node: v.string(), action: v.picklist(nodeActions) }),
+  /** Changes the state of a zone's nodes, as `node.resolve` has listed them. If the guard refuses, none is changed. */
+  'zone.act': v.strictObject({
+    ...labAndForceFields,
+    zone: v.string(),
+    nodes: v.array(v.string()),
+    action: v.picklist(nodeActions),
+  }),
   /**
-   * Resolves `words`, which are node names or roles such as `leader`, to nodes. With `port`, a role refers to the
+   * Resolves `words`, which are nodes, zones or roles such as `leader`, to nodes. With `port`, a role refers to the
    * database that serves that port.
    */
   'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
-  'member.add': labNameInput,
+  'member.add': v.strictObject({ lab: v.string(), zone: v.optional(v.string()) }),
   'member.remove': memberRemovalInput,
   'member.replace': memberRemovalInput,
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
@@ -127,7 +134,8 @@ export interface LabOutputs {
   'lab.destroy': { readonly runId: string };
   'lab.act': void;
   'node.act': void;
-  'node.resolve': readonly ResolvedNode[];
+  'zone.act': void;
+  'node.resolve': readonly ResolvedTarget[];
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
   'member.replace': { readonly runId: string };

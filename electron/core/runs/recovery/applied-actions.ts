@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { settingsInput, type NextAction } from '../../../../shared/model/request.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import { readNewestNodeRecord, writeNodeRecord } from './node-records.ts';
+import { readNewestNodeRecord, writeNodeRecord } from '../../../engines/nodes/node-records.ts';
 
 /**
  * The file on each node that lists the actions which `quorate apply` has run. The follow-ups of the deploy are not in

@@ -16,6 +16,7 @@ import type { SubnetChoice } from '../subnet-choice.ts';
 import { needsRecreation, recreateNodes, reuseVolumes } from './recreate-nodes.ts';
 import { refuseSecondActive } from './second-active.ts';
 import { getLabRecipe } from '../../recipes/catalogue.ts';
+import { mapCurrentZones, withNodeZones } from '../node-zones.ts';
 
 /**
  * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9`
@@ -67,7 +68,11 @@ export async function planFinishSteps(
       : withBaseOfExistingNodes(recipe.planDeploy({ ...labState, image: imageInUse }), resources).filter(
           ({ kind }) => kind !== 'image',
         );
-  const steps = reuseVolumes(plan, { nodesAndNetworks: resources, volumes }, reusedVolumes);
+  const steps = reuseVolumes(
+    withNodeZones(plan, mapCurrentZones(labState)),
+    { nodesAndNetworks: resources, volumes },
+    reusedVolumes,
+  );
   // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. The steps
   // that wait for it would fail, so only those that create nodes are returned.
   const { upgradedNodes } = await getLabImages(deps, recipe, { request, resources });

@@ -14,7 +14,7 @@ import { labelKeys } from '../../../engines/labels.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import type { RunsDeps } from '../deps.ts';
 import { listNodesWithImage } from '../node-images.ts';
-import { readNewestNodeRecord, writeNodeRecord } from './node-records.ts';
+import { readNewestNodeRecord, writeNodeRecord } from '../../../engines/nodes/node-records.ts';
 import { findLabRecipe } from '../../recipes/catalogue.ts';
 
 /**

@@ -8,6 +8,7 @@ import { ConditionWaiter } from '../condition-waiter.ts';
 import { subscribeToLabViews } from '../trial-lab.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
+import { expandZones } from '../../../../shared/verdict/targets.ts';
 
 /** After this time, a headline that keeps changing or stays undecided is accepted as it is. */
 const stableHeadlineTimeoutMs = 45_000;
@@ -25,14 +26,14 @@ export const getIdleHeadline = (view: LabView): Verdict => computeVerdict(asIdle
 export type WritePrediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
 
 /**
- * Predicts from the headline whether writes work after losing `lostNode`, or in the lab as it is if `lostNode` is null.
- * The headline promises to survive the loss of only those nodes that it lists as `expendable`.
+ * Predicts from the headline whether writes work after losing a node or zone, or in the lab as it is if `lost` is null.
+ * The headline promises to survive the loss of only those nodes and zones that it lists as expendable.
  */
-export function predictWrites(view: LabView, lostNode: string | null): WritePrediction {
-  const { text: headline, expendable } = getIdleHeadline(view);
-  const writability = canWrite(asIdleView(view), lostNode === null ? [] : [lostNode]);
+export function predictWrites(view: LabView, lost: string | null): WritePrediction {
+  const { text: headline, expendable, expendableZones = [] } = getIdleHeadline(view);
+  const writability = canWrite(asIdleView(view), lost === null ? [] : expandZones(view, [lost]));
   if (writability.canWrite)
-    return { headline, predicted: lostNode === null || expendable.includes(lostNode), reason: null };
+    return { headline, predicted: lost === null || [...expendable, ...expendableZones].includes(lost), reason: null };
   return {
     headline,
     predicted: false,

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { planPartition } from '../../../../shared/links/partition.ts';
 import type { FirstFault } from '../../../../shared/model/experiment.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { resolveNodes } from '../../../../shared/verdict/roles.ts';
+import { expandZones, resolveTargets } from '../../../../shared/verdict/targets.ts';
 import { listStepLinks, toStepPartition, describeScheduleStep, type ScheduleStep } from './file/schedule.ts';
 
 /**
@@ -21,10 +21,10 @@ export function previewFirstFault(
   try {
     const step = {
       ...unresolvedStep,
-      nodes: resolveNodes(view, unresolvedStep.nodes, { database }).map(({ node }) => node),
+      nodes: resolveTargets(view, unresolvedStep.nodes, { database }).map(({ node }) => node),
     };
     const title = describeScheduleStep(step, /* actions */ []);
-    if (step.kind === 'link') return { title, links: listStepLinks(step, clientNodes), how: 'link' };
+    if (step.kind === 'link') return { title, links: listStepLinks(step, clientNodes, view), how: 'link' };
     if (step.kind === 'partition') {
       const networkField = step.network === undefined ? {} : { network: step.network };
       const links = planPartition(view, toStepPartition(step)).links.map((link) => ({ ...link, ...networkField }));
@@ -33,7 +33,7 @@ export function previewFirstFault(
     // A `bad` disk is slow, full or failing, but its node keeps running.
     const isFatalDiskFault = step.kind === 'disk' && step.fault.is !== 'bad';
     const isFatalNodeAction = step.kind === 'node' && ['kill', 'stop', 'pause', 'cut'].includes(step.action);
-    return isFatalDiskFault || isFatalNodeAction ? { title, lost: step.nodes } : null;
+    return isFatalDiskFault || isFatalNodeAction ? { title, lost: expandZones(view, step.nodes) } : null;
   } catch (thrown) {
     // A role that cannot be resolved is no error here: the step itself waits for it, and fails if no node gets it.
     if (thrown instanceof LabError) return null;

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { resolveNodes } from '../../../../shared/verdict/roles.ts';
+import { resolveTargets } from '../../../../shared/verdict/targets.ts';
 import { findRole } from '../../../../shared/model/role-words.ts';
 import type { ScheduleStep } from './file/schedule.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
@@ -13,7 +13,7 @@ const roleTimeoutMs = 60_000;
 
 /**
  * Resolves the node selectors in an experiment's steps. A selector is a node name, a role such as `leader`, or an alias
- * that an earlier step defined with the key `as`.
+ * that an earlier step defined with the key `as`. It can also be a zone, which keeps its name here.
  */
 export class RoleResolver {
   readonly #nodeByAlias = new Map<string, string>();
@@ -41,7 +41,7 @@ export class RoleResolver {
         preferredSplitLeader: trial.findLeader(view),
       };
       try {
-        nodes = resolveNodes(view, selectors, context).map(({ node }) => node);
+        nodes = resolveTargets(view, selectors, context).map(({ node }) => node);
         return null;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;

@@ -13,6 +13,7 @@ import { listStepLinks, toStepPartition, describeScheduleStep, type ScheduleStep
 import { RoleResolver } from './role-resolver.ts';
 import type { TrialDisks } from '../faults/trial-disks.ts';
 import { formatNodeOrRole } from '../../../../shared/text/link-text.ts';
+import { expandZones } from '../../../../shared/verdict/targets.ts';
 
 type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
 
@@ -61,7 +62,7 @@ export class ScheduleStepRunner {
         return stage.runStep('wait', title, (task) => this.#wait(task, step.ms));
       case 'node':
         return stage.runStep(step.action, title, async (task, onCommand) => {
-          const { nodes } = await this.#withResolvedNodes(step, task);
+          const nodes = expandZones(trial.lab.view, (await this.#withResolvedNodes(step, task)).nodes);
           if (bringsNodeBack(step.action)) await dependencies.waitUntilSafe({ nodes });
           await trial.faults.actOnNodes(nodes, step.action, onCommand);
         });
@@ -82,7 +83,7 @@ export class ScheduleStepRunner {
         const { nodes } = await stage.runStep('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
           this.#withResolvedNodes(step, task),
         );
-        return dependencies.disks.inject(nodes, step.fault, dependencies.force);
+        return dependencies.disks.inject(expandZones(trial.lab.view, nodes), step.fault, dependencies.force);
       }
       case 'heal':
         await dependencies.disks.heal();
@@ -99,11 +100,11 @@ export class ScheduleStepRunner {
     }
   }
 
-  /** Replaces the roles among a step's nodes, such as the leader, by node names. If there were any, shows the names. */
+  /** Replaces the roles among a step's nodes, such as the leader, by names. Shows the nodes of roles and zones. */
   async #withResolvedNodes<S extends ScheduleStep>(step: S, task: StepTaskContext): Promise<S> {
     const nodes = await this.#roles.resolveStepNodes(step, task);
-    const hasResolvedRoles = nodes.join() !== step.nodes.join();
-    if (hasResolvedRoles) task.note(formatList(nodes));
+    const nodeNames = expandZones(this.trial.lab.view, nodes);
+    if (nodeNames.join() !== step.nodes.join()) task.note(formatList(nodeNames));
     return { ...step, nodes };
   }
 
@@ -172,6 +173,6 @@ export class ScheduleStepRunner {
     };
     if (step.kind === 'partition')
       return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, hooks);
-    return setLinks(deps, { lab, links: listStepLinks(step, record.clients) }, hooks);
+    return setLinks(deps, { lab, links: listStepLinks(step, record.clients, this.trial.lab.view) }, hooks);
   }
 }

@@ -70,13 +70,19 @@ export class TrialFaults {
     return target;
   }
 
+  /** Like {@link prepareNodeFault}, for nodes that are broken together. */
+  async prepareNodeFaults(nodes: readonly string[]): Promise<readonly BreakableNode[]> {
+    const targets: BreakableNode[] = [];
+    for (const node of nodes) targets.push(await this.prepareNodeFault(node));
+    return targets;
+  }
+
   /**
    * Applies an action (kill, pause, start and so on) to several nodes concurrently.
    * @throws LabError of the first that failed, after all have finished
    */
   async actOnNodes(nodes: readonly string[], action: NodeAction, onCommand = ignoreCommand): Promise<void> {
-    const targets: BreakableNode[] = [];
-    for (const node of nodes) targets.push(await this.prepareNodeFault(node));
+    const targets = await this.prepareNodeFaults(nodes);
     await waitForAll(targets.map((node) => node.runAction(action, onCommand)));
   }
 

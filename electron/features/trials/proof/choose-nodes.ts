@@ -1,7 +1,9 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
-import type { SkippedNode } from '../../../../shared/model/proof.ts';
+import type { ProofPreview } from '../../../../shared/model/proof.ts';
 import { findDatabaseLeader } from '../checks/stable.ts';
+import { expandZones, findNamedZone } from '../../../../shared/verdict/targets.ts';
+import { listZones, type NodeGroup } from '../../../../shared/model/zones.ts';
 
 /**
  * Returns the nodes on which a proof's writer (its test client) can run while `killedNodes` are down, best first:
@@ -35,10 +37,10 @@ export function rankWriterNodes(view: LabView, databaseId: string, killedNodes: 
 }
 
 /**
- * Returns the nodes that a proof kills one after another, and those that it skips. The order keeps the lab unchanged
+ * Returns the nodes and zones that a proof kills in turn, and those that it skips. The order keeps the lab unchanged
  * for as long as possible: the leader comes late, since killing it causes a failover, and nodes with a problem come
- * last, since restarting them can end the problem.
- * @param requestedNames the nodes that the user named; empty for all
+ * last, since restarting them can end the problem. A zone follows its last node.
+ * @param requestedNames the nodes and zones that the user named; empty for all
  * @param nodesWithStoppedDaemon nodes with a stopped or paused daemon, which the view may not show as a problem
  */
 export function chooseNodesToKill(
@@ -48,8 +50,10 @@ export function chooseNodesToKill(
     requestedNames,
     nodesWithStoppedDaemon,
   }: { readonly requestedNames: readonly string[]; readonly nodesWithStoppedDaemon: readonly string[] },
-): { readonly nodes: readonly string[]; readonly skipped: readonly SkippedNode[] } {
-  const requestedNodes = view.nodes.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name));
+): Pick<ProofPreview, 'nodes' | 'zones' | 'skipped'> {
+  const isRequested = ({ name }: { readonly name: string }) =>
+    requestedNames.length === 0 || requestedNames.includes(name);
+  const requestedNodes = view.nodes.filter(isRequested);
   const skipped = requestedNodes.flatMap((node) => {
     const why = findSkipReason(node, rankWriterNodes(view, databaseId, [node.name]));
     return why === null ? [] : [{ node: node.name, why }];
@@ -64,7 +68,25 @@ export function chooseNodesToKill(
   // Lower ranks are killed first: followers (0), the leader (1), then nodes with a problem (2 or 3).
   const rank = (name: string) => (hasProblem(name) ? 2 : 0) + (name === leader ? 1 : 0);
   const nodes = requestedNodes.map(({ name }) => name).filter((name) => !skipped.some(({ node }) => node === name));
-  return { nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), skipped };
+  const zones: NodeGroup[] = [];
+  for (const zone of listZones(view.nodes).filter(isRequested)) {
+    const why = findZoneSkipReason(view, databaseId, zone);
+    if (why === null) zones.push({ name: zone.name, nodes: listRunningNodes(view, zone) });
+    else skipped.push({ node: zone.name, why });
+  }
+  const rankTarget = (name: string) => Math.max(...expandZones(view, [name]).map(rank));
+  const targets = [...nodes, ...zones.map(({ name }) => name)].toSorted((a, b) => rankTarget(a) - rankTarget(b));
+  return { nodes: targets, ...(zones.length > 0 && { zones }), skipped };
+}
+
+const listRunningNodes = ({ nodes }: LabView, zone: NodeGroup): readonly string[] =>
+  nodes.filter(({ name, state }) => state === 'running' && zone.nodes.includes(name)).map(({ name }) => name);
+
+/** Returns why a proof does not kill a zone, or null if it does. */
+function findZoneSkipReason(view: LabView, databaseId: string, zone: NodeGroup): string | null {
+  if (findNamedZone(view, zone.name) === undefined) return 'this zone has the name of a node or role';
+  if (listRunningNodes(view, zone).length === 0) return 'none of its nodes is running';
+  return rankWriterNodes(view, databaseId, zone.nodes).length === 0 ? 'no other member is left to write from' : null;
 }
 
 /**

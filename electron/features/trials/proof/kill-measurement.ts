@@ -22,6 +22,7 @@ import {
   describeWriteFailure,
   type ClientsWithRows,
 } from './first-write.ts';
+import { listTargetNodes } from '../../../../shared/verdict/targets.ts';
 
 const durationsMs = {
   /**
@@ -74,11 +75,14 @@ export class KillMeasurement {
   #persistentChange: string | null = null;
   #result: TrialResult | null = null;
 
-  /** @param lab the lab, with a view whose headline is stable */
+  /**
+   * @param lab the lab, with a view whose headline is stable
+   * @param target the node to kill, or the zone whose nodes are killed together
+   */
   constructor(
     private readonly deps: Pick<RunsDeps, 'labs'>,
     private readonly lab: TrialLab,
-    readonly node: string,
+    readonly target: Pick<TrialResult, 'node' | 'zoneNodes'>,
     private readonly clientsWithRows: ClientsWithRows,
   ) {
     this.#viewBeforeKill = this.#latestView = lab.view;
@@ -122,11 +126,11 @@ export class KillMeasurement {
    */
   async prepare(task: TaskProgress): Promise<boolean> {
     const { view, canary } = this.lab;
-    const prediction = predictWrites(view, /* lostNode */ null);
+    const prediction = predictWrites(view, /* lost */ null);
     const areWritesPromised = prediction.predicted;
     const startedAt = Date.now();
     const failedAttempts: FailedAttempt[] = [];
-    const rankedNodes = rankWriterNodes(view, canary.database, /* killedNodes */ [this.node]);
+    const rankedNodes = rankWriterNodes(view, canary.database, listTargetNodes(this.target));
     for (const writerNode of rankedNodes.slice(0, maxWriterNodes)) {
       task.note(`from ${writerNode}`);
       const writer = openWriter(this.clientsWithRows, writerNode);
@@ -139,7 +143,7 @@ export class KillMeasurement {
     const decisiveAttempt = findDecisiveAttempt(failedAttempts, replicas, areWritesPromised);
     if (decisiveAttempt === undefined) return false;
     this.#result = {
-      node: this.node,
+      ...this.target,
       ...prediction,
       happened: 'no-first-write',
       judgement: judgePrediction(prediction, 'no-first-write'),
@@ -185,8 +189,9 @@ export class KillMeasurement {
   async measureOutcome(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
     const { writer } = this;
     const killedAt = this.#killedAt;
-    if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
-    const prediction = predictWrites(this.#viewBeforeKill, this.node);
+    if (writer === undefined || killedAt === null)
+      throw new LabError('internal', `${this.target.node} was not killed.`);
+    const prediction = predictWrites(this.#viewBeforeKill, this.target.node);
     const areWritesPromised = prediction.predicted;
     // 1. Let the writer write until the lab has recovered, or the time is up.
     const times = getObservationTimes(this.#viewBeforeKill, areWritesPromised, recoverySeconds);
@@ -204,7 +209,7 @@ export class KillMeasurement {
     const [happened, why] = classifyOutcome(readBack, otherOutage);
     if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
     this.#result = {
-      node: this.node,
+      ...this.target,
       ...prediction,
       happened,
       judgement: judgePrediction(prediction, happened),
@@ -266,8 +271,8 @@ export class KillMeasurement {
     if (writtenDatabase === undefined || writtenDatabase.traits.forwardsWrites === true) return null;
     const { leader, voting: workingVoters } = getQuorum(writtenDatabase);
     if (leader !== node) return null;
-    const followers = rankWriterNodes(this.#latestView, database, [this.node, node]).filter((candidate) =>
-      workingVoters.includes(candidate),
+    const followers = rankWriterNodes(this.#latestView, database, [...listTargetNodes(this.target), node]).filter(
+      (candidate) => workingVoters.includes(candidate),
     );
     let failure: string | null = null;
     for (const writerNode of followers.slice(0, maxWriterNodes)) {

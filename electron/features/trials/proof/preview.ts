@@ -15,6 +15,7 @@ import { runGuard } from '../../../core/recipes/guard/guard.ts';
 import type { LossConsent } from '../../../core/recipes/losses.ts';
 import type { OpenTrials } from '../open-trials.ts';
 import { readTrialLab, type TrialLab } from '../trial-lab.ts';
+import { expandZones } from '../../../../shared/verdict/targets.ts';
 
 /**
  * Reads a lab with a fresh view that includes all warnings.
@@ -66,18 +67,20 @@ export async function previewProof(
   openTrials: OpenTrials,
 ): Promise<ProofPreview> {
   const { nodes: allNodes } = await deps.labs.requireResources(labName);
-  const unknownName = requestedNodes.find((requestedNode) => !allNodes.some(({ node }) => node === requestedNode));
-  if (unknownName !== undefined) throw createNoSuchNodeError(labName, unknownName, allNodes);
   await refuseDuringProof(deps.engine, labName);
   await openTrials.assertNoOtherTrial(labName, { nodes: allNodes });
   assertCanTakeSnapshot(deps.engine, labName, allNodes);
   const lab = await readLabWithWarnings(deps, labName);
   const { view, canary, resources, recipe } = lab;
+  const unknownName = expandZones(view, requestedNodes).find(
+    (requestedNode) => !allNodes.some(({ node }) => node === requestedNode),
+  );
+  if (unknownName !== undefined) throw createNoSuchNodeError(labName, unknownName, allNodes);
   if (!force) await assertReplicated(deps, lab);
   // A halted daemon is one that is stopped or paused in a running node. Restarting its node would let it run again, so
   // it affects which nodes are killed, and the preview lists it.
   const haltedDaemons = await findStoppedOrPausedDaemons(deps.engine, resources);
-  const { nodes, skipped } = chooseNodesToKill(view, canary.database, {
+  const { nodes, zones, skipped } = chooseNodesToKill(view, canary.database, {
     requestedNames: requestedNodes,
     nodesWithStoppedDaemon: haltedDaemons.map(({ node }) => node),
   });
@@ -92,6 +95,7 @@ export async function previewProof(
     headline: getIdleHeadline(view).text,
     database: databaseTitle,
     nodes,
+    ...(zones && { zones }),
     skipped,
     haltedDaemons: haltedDaemons.map(describeHeldDaemon),
   };

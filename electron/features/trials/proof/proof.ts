@@ -39,6 +39,8 @@ import {
 import { findStoppedOrPausedDaemons } from './held-daemons.ts';
 import { KillMeasurement } from './kill-measurement.ts';
 import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
+import { expandZones, listTargetNodes } from '../../../../shared/verdict/targets.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
 
 const durationsMs = {
   /** How long a headline must be unchanged to count as stable. */
@@ -55,7 +57,7 @@ interface ProofStores {
 }
 
 /**
- * Plans a proof: a run that tests a lab's headline by killing each node in turn while a client writes.
+ * Plans a proof: a run that tests a lab's headline by killing each node and zone in turn while a client writes.
  * @throws LabError 'input/*' | 'engine/refused' before anything is changed
  */
 export async function planProof(
@@ -87,12 +89,12 @@ class ProofRun implements TrialConductor {
 
   /** @param parameters `limit` is the time in seconds within which writes must work again after a kill */
   constructor(
-    { lab, headline, database, nodes, skipped }: ProofPreview,
+    { lab, headline, database, nodes, zones, skipped }: ProofPreview,
     private readonly parameters: Pick<ProofParameters, 'limit' | 'force'>,
     private readonly stores: ProofStores,
   ) {
     const emptyProgress = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
-    this.view = { lab, headline, database, nodes, skipped, ...emptyProgress };
+    this.view = { lab, headline, database, nodes, ...(zones && { zones }), skipped, ...emptyProgress };
     this.#snapshot = { lab, name: `proof-${randomBytes(3).toString('hex')}` };
   }
 
@@ -143,7 +145,7 @@ class ProofRun implements TrialConductor {
    * restarts them.
    */
   #buildGuardSteps(lab: TrialLab) {
-    const nodesToKill = this.view.nodes;
+    const nodesToKill = expandZones(lab.view, this.view.nodes);
     return buildFaultGuardSteps(
       lab,
       {
@@ -156,7 +158,7 @@ class ProofRun implements TrialConductor {
   }
 
   /**
-   * Runs the kill trial of one node, and brings the lab back. It restores the snapshot after a persistent change, if
+   * Runs the kill trial of a node or zone, and brings the lab back. It restores the snapshot after a persistent change, if
    * restarting the node does not help, or if the test rows cannot be removed.
    */
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
@@ -171,7 +173,8 @@ class ProofRun implements TrialConductor {
     // nodes in `clients`, and `hasBegun` tells it that a fault may have been injected.
     const record = { ...createTrialRecord('proof', lab.resources, { clients: listServingNodes(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.openTrials);
-    const measurement = new KillMeasurement(deps, lab, node, trial);
+    const zoneNodes = this.view.zones?.find(({ name }) => name === node)?.nodes;
+    const measurement = new KillMeasurement(deps, lab, { node, ...(zoneNodes && { zoneNodes }) }, trial);
     /** The reason why only restoring the snapshot brings the lab back, or null. */
     let restoreReason: string | null = null;
     this.#isRolledBack = false;
@@ -203,7 +206,7 @@ class ProofRun implements TrialConductor {
 
   /** Writes, kills the node and watches the writes. Then adds the result to the view, or lists the node as skipped. */
   async #killAndMeasure(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<void> {
-    const { node } = measurement;
+    const { node } = measurement.target;
     const canKill = await stage.runStep(`write:${node}`, `Write to ${this.view.database}`, async (task) => {
       const hasWritten = await measurement.prepare(task);
       if (!hasWritten) task.note('no write was acknowledged');
@@ -212,8 +215,8 @@ class ProofRun implements TrialConductor {
     if (canKill)
       await stage.runSteps([
         workStep(`kill:${node}`, `Kill ${node}`, async (_task, onCommand) => {
-          const target = await trial.faults.prepareNodeFault(node);
-          await measurement.injectKill(() => target.runAction('kill', onCommand));
+          const targets = await trial.faults.prepareNodeFaults(listTargetNodes(measurement.target));
+          await measurement.injectKill(() => waitForAll(targets.map((one) => one.runAction('kill', onCommand))));
         }),
         workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
           task.note(formatTrialCells(await measurement.measureOutcome(task, this.parameters.limit)).happened),
@@ -229,16 +232,17 @@ class ProofRun implements TrialConductor {
    * @returns why the lab is not back to its earlier state, or null
    */
   #restartNode(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<string | null> {
-    const { node } = measurement;
+    const { node } = measurement.target;
+    const killedNodes = listTargetNodes(measurement.target);
     return stage.runStep(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       try {
-        await trial.faults.actOnNodes([node], 'start', onCommand);
+        await trial.faults.actOnNodes(killedNodes, 'start', onCommand);
       } catch (error) {
         const startFailure = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
         task.note(startFailure);
         return startFailure;
       }
-      this.#updateView({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
+      this.#updateView({ restarted: [...new Set([...this.view.restarted, ...killedNodes])].toSorted(compareNames) });
       // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
       const unmet = (view: LabView) =>
         measurement.persistentChange === null ? describeIncompleteRecovery(measurement.viewBeforeKill, view) : null;

@@ -86,6 +86,7 @@ export const frontMatterShape = section(
       node: (tree) => tree.kind === 'leaf' && tree.text.startsWith('node-'),
       memoryMiB: isCount,
       settings: isMap,
+      zones: isMap,
       then: (tree) => tree.kind === 'list' && tree.items.some(isMap),
       find: isMap,
       learned: (tree) => tree.kind === 'list',

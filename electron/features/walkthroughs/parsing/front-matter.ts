@@ -13,6 +13,7 @@ import { findRecipe, isRecipePath, readRequest, type RequestContext } from '../.
 import { frontMatterShape, defaultNodeKeyPattern } from './front-matter-keys.ts';
 import { listNumberedNodeNames, validateNodeName } from './node-names.ts';
 import type { ProblemCollector } from './problems.ts';
+import { omitKeys } from '../../../../shared/omit-keys.ts';
 
 /** The parsed values of all keys. A shape's `placeholder` is a dummy value of its type, so it has every known key. */
 type FrontMatterValues = typeof frontMatterShape.placeholder;
@@ -73,8 +74,11 @@ function buildFrontMatter(
   recipes: Recipes,
   problems: ProblemCollector,
 ): FrontMatter | null {
-  const { title, minutes, summary, find, learned, on, vm, nodes: nodeCount, memoryMiB, settings, then } = values;
-  const labFile = buildLabFile({ recipe: values.recipe, nodes: nodeCount, memoryMiB, settings, then }, yamlFindings);
+  const { title, minutes, summary, find, learned, on, vm, nodes: nodeCount, zones, memoryMiB, settings, then } = values;
+  const labFile = buildLabFile(
+    { recipe: values.recipe, nodes: nodeCount, zones, memoryMiB, settings, then },
+    yamlFindings,
+  );
   if (labFile.input === null) return null;
   const needsVms = on === 'vm' || vm === true;
   const input = { ...labFile.input, ...(needsVms ? { on: 'vm' } : {}) };
@@ -200,14 +204,16 @@ function warnOfSkippedKeys(yamlFindings: ValidationFindings, recipe: RecipeInfo)
  * @throws LabError 'input/*' with all validation errors
  */
 function validateLabNeeds(input: RequestInput, recipes: Recipes): LabNeeds {
-  const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes, takenNames: [] });
+  const { recipe, recipeVersion, nodes, zones, settings } = readRequest(input, { recipes, takenNames: [] });
   const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};
+  const otherKeys: Omit<RequestInput, 'zones'> = omitKeys(input, 'zones');
   const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? ''] as const);
   return {
-    ...input,
+    ...otherKeys,
     recipe,
     ...version,
     nodes,
+    ...(zones && { zones }),
     ...(input.settings === undefined ? {} : { settings: Object.fromEntries(givenSettings) }),
   };
 }

@@ -14,6 +14,8 @@ export interface ParseContext {
    * the walkthrough defines under `find`. Commands can add nodes.
    */
   readonly nodes: string[];
+  /** The zones that the lab has been given so far. */
+  readonly zones: Set<string>;
   /** The node on which a code block runs if it names none. If null, such blocks are only displayed. */
   readonly defaultNode: string | null;
   /** The names under which earlier commands save their output. */

@@ -20,6 +20,7 @@ import { ProblemCollector } from './problems.ts';
 import type { ParseContext } from './parse-context.ts';
 import { splitIntoSections } from './sections.ts';
 import { listCommandBlocks, groupIntoTasks } from '../tasks.ts';
+import { listRequestedZones } from '../../../core/requests/read-zones.ts';
 
 /**
  * The result of parsing a walkthrough file: the walkthrough, or at least one validation error. Warnings do not prevent
@@ -141,6 +142,7 @@ function createContextFactory(
     return {
       ...shared,
       nodes,
+      zones: new Set(listRequestedZones(frontMatter?.needs ?? {})),
       savedVariables: savedOutputNames,
       assignedShellVariables,
       removedNodes,

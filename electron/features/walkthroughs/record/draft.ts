@@ -6,6 +6,7 @@ import { tokenPattern } from '../../../lib/secrets/is-secret.ts';
 import type { ShellHistoryEntry } from '../../terminals/shell-history.ts';
 import type { LabRecording } from './recording.ts';
 import { proposeChecks } from './true-conditions.ts';
+import { toZonesInput } from '../../../../shared/model/zone-layout.ts';
 
 /** The maximum length of a step title that is made from a command. */
 const maxTitleLength = 60;
@@ -74,6 +75,7 @@ function buildLabFrontMatter(request: LabRequest | null, recipe: RecipeInfo | nu
   return {
     recipe: request.recipe,
     nodes: request.nodes,
+    ...(request.zones && { zones: toZonesInput(request.zones) }),
     ...(settings.length === 0 ? {} : { settings: Object.fromEntries(settings) }),
   };
 }

@@ -1,9 +1,15 @@
 import { assertNever } from '../../../../shared/errors.ts';
 import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
-import { resolveNodesViaBackend } from '../../../../shared/rpc/resolve-nodes.ts';
+import { resolveTargetsViaBackend } from '../../../../shared/rpc/resolve-nodes.ts';
 import { replaceLab } from './replace-lab.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
+import { listTargetNodes, type ResolvedTarget } from '../../../../shared/verdict/targets.ts';
+import { listDirectionsBetween } from '../../../../shared/links/directions.ts';
+import { omitKeys } from '../../../../shared/omit-keys.ts';
+
+/** An action whose roles are resolved. If its `node` is a zone, `zoneNodes` lists the nodes of that zone. */
+type ResolvedLabAction = LabAction & Pick<ResolvedTarget, 'zoneNodes'>;
 
 /**
  * Performs a Quorate command of a walkthrough, such as `quorate kill`, through the backend's calls. Resolves when it is
@@ -14,7 +20,7 @@ import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 export async function performWalkthroughAction(
   client: Pick<BackendClient, 'call' | 'subscribe'>,
   lab: string,
-  action: LabAction,
+  action: ResolvedLabAction,
   signal: AbortSignal,
   onRunStarted?: (title: string, runId: string) => void,
 ): Promise<void> {
@@ -28,6 +34,8 @@ export async function performWalkthroughAction(
       const isForAllNodes = targetNode === null;
       // Stop the whole lab in one call, so that the guard knows that no node stays running.
       if (isForAllNodes && nodeOperation === 'stop') return client.call('lab.act', { lab, action: 'stop' });
+      if (!isForAllNodes && action.zoneNodes !== undefined)
+        return client.call('zone.act', { lab, zone: targetNode, nodes: [...action.zoneNodes], action: nodeOperation });
       const nodes = isForAllNodes ? await listNodeNames(client, lab) : [targetNode];
       await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: nodeOperation })));
       return;
@@ -35,13 +43,15 @@ export async function performWalkthroughAction(
     case 'disk': {
       const { node: targetNode } = action;
       const isForAllNodes = targetNode === null;
-      const nodes = isForAllNodes ? await listNodeNames(client, lab) : [targetNode];
+      const nodes = isForAllNodes ? await listNodeNames(client, lab) : (action.zoneNodes ?? [targetNode]);
       return awaitRun(
         await client.call('disk.break', { lab, nodes: [...nodes], fault: action.fault, force: action.force }),
       );
     }
     case 'add-member':
-      return awaitRun(await client.call('member.add', { lab }));
+      return awaitRun(
+        await client.call('member.add', { lab, ...(action.zone === undefined ? {} : { zone: action.zone }) }),
+      );
     case 'remove-member':
       return awaitRun(await client.call('member.remove', { lab, node: action.node, force: action.force }));
     case 'replace-member':
@@ -76,7 +86,7 @@ export async function performWalkthroughAction(
 }
 
 /**
- * Returns the action with roles such as `leader` replaced by the nodes that have them now. Drills and partitions are
+ * Returns the action with zones, and roles such as `leader`, resolved to their present nodes. Drills and partitions are
  * left unchanged, because they resolve roles themselves in the database that they target.
  * @param onRoleResolved receives a sentence that says which node a role stands for
  * @throws LabError as the command would
@@ -87,23 +97,22 @@ export async function resolveActionRoles(
   action: LabAction,
   onRoleResolved: (sentence: string) => void,
   signal: AbortSignal,
-): Promise<LabAction> {
-  const resolveRoles = (...nodesOrRoles: string[]) =>
-    resolveNodesViaBackend(client, { lab, words: nodesOrRoles }, onRoleResolved, signal);
-  if (action.verb === 'capture')
-    return { ...action, request: { ...action.request, nodes: [...(await resolveRoles(...action.request.nodes))] } };
+): Promise<ResolvedLabAction> {
+  const resolve = (...words: string[]) => resolveTargetsViaBackend(client, { lab, words }, onRoleResolved, signal);
+  if (action.verb === 'capture') {
+    const nodes = (await resolve(...action.request.nodes)).flatMap(listTargetNodes);
+    return { ...action, request: { ...action.request, nodes } };
+  }
   if (action.verb === 'link') {
-    // The second link, if there is one, is the reverse direction of the first.
-    const [firstNode = '', secondNode = ''] = await resolveRoles(
-      ...action.links.slice(0, 1).flatMap(({ from, to }) => [from, to]),
-    );
-    const getEndpoints = (index: number) =>
-      index === 0 ? { from: firstNode, to: secondNode } : { from: secondNode, to: firstNode };
-    return { ...action, links: action.links.map((link, index) => ({ ...link, ...getEndpoints(index) })) };
+    const [link, reverseLink] = action.links;
+    if (link === undefined) return action;
+    const [from = [], to = []] = (await resolve(link.from, link.to)).map(listTargetNodes);
+    const directions = listDirectionsBetween(from, to, /* isOneWay */ reverseLink === undefined);
+    return { ...action, links: directions.map((direction) => ({ ...link, ...direction })) };
   }
   if (!('node' in action) || action.node === null) return action;
-  const [node = action.node] = await resolveRoles(action.node);
-  return { ...action, node };
+  const [target] = await resolve(action.node);
+  return target === undefined ? action : { ...action, ...omitKeys(target, 'explanation') };
 }
 
 async function listNodeNames(client: Pick<BackendClient, 'call'>, lab: string): Promise<readonly string[]> {

@@ -5,7 +5,7 @@ import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import { lxdClientCommand } from '../commands.ts';
 import { getLabDialect, type LxdLabDialect } from '../daemon-commands.ts';
 import type { LxdDialect } from '../dialect.ts';
@@ -18,6 +18,7 @@ import {
   withUndoCommands,
 } from './action-helpers.ts';
 import { startLxdDaemon, stopOrKillDaemon } from './daemon.ts';
+import { buildEditDomainCommands } from '../zones.ts';
 
 /**
  * How long to wait until the database roles are reassigned. With an offline threshold of 20 s, LXD 5.0 replaced a
@@ -88,28 +89,6 @@ export function roleActions(dialect: LxdDialect): readonly RecipeAction[] {
       },
       plan: (actionRequest) => planRoleHandover(getLabDialect(dialect, actionRequest), actionRequest),
     }),
-  ];
-}
-
-/**
- * Builds `show | sed | edit` to set a failure domain, as in LXD's documentation, because LXD 5.0 has no command that
- * sets a single property.
- */
-function buildEditDomainCommands(
-  dialect: LxdDialect,
-  commandNode: string,
-  member: string,
-  domain: string,
-): readonly NodeCommand[] {
-  const captureOutputAs = (name: string) => ({ name, secret: false });
-  return [
-    { ...lxdClientCommand(dialect, commandNode, 'cluster', 'show', member), capture: captureOutputAs('member') },
-    {
-      ...nodeCommand(commandNode, 'sed', `s/^failure_domain: .*/failure_domain: "${domain}"/`),
-      stdin: [{ captured: 'member' }],
-      capture: captureOutputAs('edited'),
-    },
-    { ...lxdClientCommand(dialect, commandNode, 'cluster', 'edit', member), stdin: [{ captured: 'edited' }] },
   ];
 }
 

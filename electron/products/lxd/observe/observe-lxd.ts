@@ -37,6 +37,8 @@ import { UnreachablePeers } from './unreachable-peers.ts';
 import { findLeftovers, buildLxdWarnings } from './warnings.ts';
 import { dqliteReplication, lxdPorts } from '../traits.ts';
 import { getClientUrl } from './client-request.ts';
+import { noZone } from '../../../../shared/model/zone-layout.ts';
+import { ZoneMemory } from '../../../core/observers/zone-memory.ts';
 
 /**
  * Starts observing a lab with LXD or Incus: the daemon and the dqlite server of each node, and through one of them the
@@ -77,6 +79,7 @@ class LxdWatch implements ProductWatch {
    * once.
    */
   #lastPollKey = '';
+  readonly #zoneMemory: ZoneMemory;
   readonly #leaderlessTimer = new LeaderlessTimer();
 
   constructor(
@@ -118,6 +121,7 @@ class LxdWatch implements ProductWatch {
         }),
     );
     this.#evidence = lab.addPart(new EvidenceSource(lab, productLayout, this.#daemons));
+    this.#zoneMemory = lab.addPart(new ZoneMemory(lab));
     this.#applyProbes = createMemberProbe(lab, productLayout, this.#daemons);
   }
 
@@ -154,6 +158,19 @@ class LxdWatch implements ProductWatch {
     this.#unreachablePeers.setLeaderSockets(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
     this.#updateStuckMemberPolls(leader);
     this.#pollClusterIfChanged(leader);
+    this.#reportZones();
+  }
+
+  /** Reports the members' failure domains as their zones. LXD's name for none is `default`, which equals `noZone`. */
+  #reportZones(): void {
+    const { value: members, observed } = this.#cluster.memberListQuery;
+    if (members === null || !observed.answers) return;
+    const servers = this.#listServers();
+    const entries = members.flatMap(({ address, failureDomain }) => {
+      const node = findLxdNodeByAddress(servers, address);
+      return node === null ? [] : [[node, failureDomain || noZone] as const];
+    });
+    this.#zoneMemory.report(new Map(entries));
   }
 
   /**
@@ -197,6 +214,7 @@ class LxdWatch implements ProductWatch {
       ...(tables === null ? {} : { config: readClusterConfig(tables.config) }),
       databases: [probeResult.database],
       members: this.#buildMemberViews(servers, assessment),
+      zones: this.#zoneMemory.zones,
       entities: this.#buildEntities(servers),
       services: new Map(servingNodes.map((node) => [node, [serviceName]])),
       versions: new Map(servingNodes.map((node) => [node, { [serviceName]: this.#daemons.get(node)?.version }])),

@@ -13,6 +13,8 @@ import { truncateUserInput } from '../../../../core/requests/read-settings.ts';
 import { toStepPartition, type ScheduleStep } from './schedule.ts';
 import { listUsableNodes } from '../../trial-lab.ts';
 import { requireFaultableDisk } from '../../../../core/runs/disks/break-disks.ts';
+import { expandZones, findNamedZone } from '../../../../../shared/verdict/targets.ts';
+import { listZones } from '../../../../../shared/model/zones.ts';
 
 /** The lab against which the steps of an experiment are validated. */
 export interface StepValidationContext {
@@ -33,7 +35,7 @@ type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
  * Returns the validation errors of an experiment's steps that hold for every lab: misspelt roles, and actions that no
  * recipe has.
  *
- * A step names its nodes by *selectors*. A selector is a node's name, a role such as `leader`, or an alias that an
+ * A step names its nodes by *selectors*. A selector is a node, a zone, a role such as `leader`, or an alias that an
  * earlier step defined with `as`.
  */
 export function checkStepsWithoutLab(
@@ -72,13 +74,19 @@ export function checkStepsAgainstLab(
   const nodeNames = view.nodes.map(({ name }) => name);
   const usableNodes = listUsableNodes(view);
   const { databases } = context.recipe.info;
+  const zones = listZones(view.nodes).map(({ name }) => name);
   const networkRoles = view.networks.map(({ role }) => role);
   return collectStepErrors(steps, (step, aliases, reportError) => {
-    const invalidSelectors = step.nodes.filter(
+    const selectors = step.nodes.flatMap((selector) =>
+      aliases.includes(selector) ? selector : expandZones({ ...view, databases }, [selector]),
+    );
+    if (step.kind === 'action' && selectors[0] !== step.nodes[0])
+      reportError('nodes', `${step.nodes[0]} is a zone, but an action needs one node.`, `Use ${selectors.join(', ')}.`);
+    const invalidSelectors = selectors.filter(
       (selector) => findRole(selector, databases) === undefined && ![...usableNodes, ...aliases].includes(selector),
     );
     for (const selector of invalidSelectors) {
-      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...usableNodes].join(', ')}.`;
+      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...zones, ...usableNodes].join(', ')}.`;
       if (nodeNames.includes(selector))
         reportError('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
       else reportError('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, choicesFix);
@@ -138,12 +146,15 @@ function checkPartitionShape(
   reportError: ReportError,
 ): void {
   const nodeNames = view.nodes.map(({ name }) => name);
-  const unusedNodes = nodeNames.filter((name) => !step.nodes.includes(name));
+  const lab = { ...view, databases: [] };
+  const unusedNodes = nodeNames.filter((name) => !expandZones(lab, step.nodes).includes(name));
   const nodes = step.nodes.map((selector) =>
-    nodeNames.includes(selector) ? selector : (unusedNodes.shift() ?? selector),
+    nodeNames.includes(selector) || findNamedZone(lab, selector) !== undefined
+      ? selector
+      : (unusedNodes.shift() ?? selector),
   );
   try {
-    planPartition({ ...view, databases: [] }, toStepPartition({ ...step, nodes }));
+    planPartition(lab, toStepPartition({ ...step, nodes }));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     reportError('step', error.message);

@@ -12,6 +12,8 @@ import {
 import { nodeVerbs } from '../../../../../shared/text/node-verbs.ts';
 import { formatDiskFaultTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import { upgradeId } from '../../../../../shared/model/recipe.ts';
+import { expandZones, type LabWithZones } from '../../../../../shared/verdict/targets.ts';
+import { listDirectionsBetween } from '../../../../../shared/links/directions.ts';
 
 /** The limits of an experiment's schedule. */
 export const scheduleLimits = {
@@ -39,7 +41,7 @@ export type ScheduleStepAction =
 
 /** One step of an experiment's schedule, with its nodes. */
 export type ScheduleStep = ScheduleStepAction & {
-  /** Each is the name of a node, a role such as `leader`, or an alias that an earlier step defined with `as`. */
+  /** Each is a node, a zone, a role such as `leader`, or an alias that an earlier step defined with `as`. */
   readonly nodes: readonly string[];
   /** An alias by which later steps can refer to this step's node, whatever role it has by then. */
   readonly as?: string;
@@ -76,10 +78,15 @@ export function toStepPartition({ shape, sizes, nodes }: Extract<ScheduleStep, {
  * link is affected.
  * @param allNodes the nodes to use if the step names none
  */
-export function listStepLinks(step: Extract<ScheduleStep, { kind: 'link' }>, allNodes: readonly string[]): LinkInput[] {
-  const endpoints = step.nodes.length > 0 ? step.nodes : allNodes;
-  const senders = step.oneWay ? endpoints.slice(0, 1) : endpoints;
-  return senders.flatMap((from) => endpoints.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])));
+export function listStepLinks(
+  step: Extract<ScheduleStep, { kind: 'link' }>,
+  allNodes: readonly string[],
+  lab: LabWithZones,
+): LinkInput[] {
+  const [senders = allNodes, receivers = allNodes] = step.nodes.map((target) => expandZones(lab, [target]));
+  return listDirectionsBetween(senders, receivers, step.oneWay)
+    .filter(({ from, to }) => from !== to)
+    .map((direction) => ({ ...step.fault, ...direction }));
 }
 
 /**

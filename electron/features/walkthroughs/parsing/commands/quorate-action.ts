@@ -141,6 +141,7 @@ function parseDeploy(args: string[]): ParsedLabAction | string {
   const { values, positionals } = parseActionOptions(args, {
     name: { type: 'string' },
     nodes: { type: 'string' },
+    zones: { type: 'string' },
     replace: { type: 'boolean' },
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },
@@ -148,9 +149,17 @@ function parseDeploy(args: string[]): ParsedLabAction | string {
   const [recipe, ...extraArgs] = positionals;
   if (recipe === undefined || extraArgs.length > 0 || values['name'] !== labPlaceholder || values['replace'] !== true)
     return `Write it like this: \`quorate deploy RECIPE --name ${labPlaceholder} --replace\`.`;
-  const { nodes } = values;
+  const { nodes, zones } = values;
   const settings = parseSettings(values['set']);
-  return { verb: 'deploy', input: { recipe, settings, ...(typeof nodes === 'string' ? { nodes } : {}) } };
+  return {
+    verb: 'deploy',
+    input: {
+      recipe,
+      settings,
+      ...(typeof nodes === 'string' ? { nodes } : {}),
+      ...(typeof zones === 'string' ? { zones } : {}),
+    },
+  };
 }
 
 function parseDisk(args: string[]): ParsedLabAction | string {
@@ -180,10 +189,14 @@ function parseCapture(args: string[]): ParsedLabAction | string {
 /** Parses `quorate member add`, `remove` or `replace`. */
 function parseMember(subcommand: string, args: string[]): ParsedLabAction | string {
   if (subcommand === 'add') {
-    const { positionals: names } = parseActionOptions(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
+    const { values, positionals: names } = parseActionOptions(args, {
+      zone: { type: 'string' },
+      keep: { type: 'boolean' },
+      json: { type: 'boolean' },
+    });
     return names.length > 0
       ? `${describeSurplusArguments(names)} The new node gets the first free name.`
-      : { verb: 'add-member' };
+      : { verb: 'add-member', ...(typeof values['zone'] === 'string' && { zone: values['zone'] }) };
   }
   if (subcommand !== 'remove' && subcommand !== 'replace')
     return 'Use `quorate member add $lab`, or `remove` or `replace` with `$lab NODE`.';

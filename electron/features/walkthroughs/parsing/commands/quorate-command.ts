@@ -10,6 +10,8 @@ import { parseQuorateAction } from './quorate-action.ts';
 import type { ParseContext } from '../parse-context.ts';
 import { listShellVariables } from '../../variables.ts';
 import { findNeededRecipe } from '../../needed-recipe.ts';
+import { listRequestedZones, requireZoneName } from '../../../../core/requests/read-zones.ts';
+import { ErrorCollector } from '../../../../lib/error-collector.ts';
 
 /**
  * Parses a `quorate` command of a walkthrough into an action, and validates it. No lab runs at this time, so `context`
@@ -47,8 +49,18 @@ function validateAction(action: LabAction, context: ParseContext, report: Report
   }
   // `replace-member` may name a removed node, since it brings that node back.
   if (action.verb === 'replace-member' && removedNodes.has(action.node)) return;
-  for (const nodeOrRole of listTargets(action))
+  if (action.verb === 'add-member' && action.zone !== undefined) addZone(action.zone, context, report);
+  const acceptsZones = !changesMembers && action.verb !== 'drill';
+  for (const nodeOrRole of listTargets(action).filter((word) => !(acceptsZones && context.zones.has(word))))
     if (!isAuxiliaryName(nodeOrRole, context)) reportUnknownNodeOrRole(nodeOrRole, context, report);
+}
+
+/** Validates the zone of a new member, and lets later commands name it. */
+function addZone(zone: string, { recipe, zones }: ParseContext, report: ReportProblem): void {
+  const errors = new ErrorCollector();
+  if (recipe !== null) errors.attempt(() => requireZoneName(zone, recipe, 'zone'), zone);
+  for (const { message, fix } of errors.all) report(message, fix);
+  zones.add(zone);
 }
 
 /**
@@ -81,16 +93,26 @@ function listTargets(action: LabAction): readonly string[] {
  */
 function applyDeploy(input: RequestInput, context: ParseContext, report: ReportProblem): LabAction | null {
   try {
-    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, takenNames: [] });
+    const { recipe, recipeVersion, nodes, zones, settings } = readRequest(input, {
+      recipes: context.recipes,
+      takenNames: [],
+    });
     // A recipe that is given by its path is identified by its version too.
     const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
     const recipeInfo = findNeededRecipe(context.recipes, recipeReference);
     if (recipeInfo !== undefined) context.replaceLab(recipeInfo, nodes);
+    context.zones.clear();
+    for (const zone of listRequestedZones({ zones })) context.zones.add(zone);
     // The action `needs` only the settings that the command names, with their parsed values, and not the defaults.
     const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
     return {
       verb: 'deploy',
-      needs: { ...recipeReference, nodes, settings: Object.fromEntries(givenSettings) as LabRequest['settings'] },
+      needs: {
+        ...recipeReference,
+        nodes,
+        ...(zones && { zones }),
+        settings: Object.fromEntries(givenSettings) as LabRequest['settings'],
+      },
     };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;

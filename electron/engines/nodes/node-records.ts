@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import type { Engine } from '../../../engines/engine.ts';
-import type { FoundResources } from '../../../engines/found-resources.ts';
+import type { Engine } from '../engine.ts';
+import type { FoundResources } from '../found-resources.ts';
 
 /**
  * Mutable state of a lab. Labels cannot be changed, so such state is stored as a JSON file on every node. `seq`
