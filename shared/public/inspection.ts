@@ -109,7 +109,7 @@ export interface LabSummary {
   readonly recipe: string;
   readonly recipeTitle: string;
   readonly createdAt: Millis | null;
-  readonly nodes: readonly Pick<Node, 'name' | 'state' | 'cut' | 'aside' | 'entry' | 'outside' | 'host'>[];
+  readonly nodes: readonly Pick<Node, 'name' | 'state' | 'cut' | 'aside' | 'entry' | 'outside' | 'host' | 'zone'>[];
   /** The databases at the last observation. Empty if the lab has not been observed. */
   readonly databases: readonly Database[];
   readonly state: LabState;

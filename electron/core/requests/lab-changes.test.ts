@@ -72,3 +72,38 @@ describe('an exported lab file', () => {
     expect(read(readLabFile(exported(lab)).input ?? {})).toEqual(lab.request);
   });
 });
+
+describe('a lab with zones', () => {
+  const inZones = (input: Partial<RequestInput>, ...zones: readonly string[]): CurrentLab => ({
+    ...labOf(input, ...zones.map((_zone, index) => index + 1)),
+    zonesByNode: new Map(zones.map((zone, index) => [`node-${index + 1}`, zone])),
+  });
+  const zones = 'east=2,west=1';
+  const lab = inZones({ zones }, 'east', 'east', 'west');
+
+  it('grows and shrinks in the zones whose sizes have changed', () => {
+    expect(changes(lab, { zones: 'east=3,west=1,north=1' })).toEqual({ ...none, add: 2, addZones: ['east', 'north'] });
+    expect(changes(lab, { zones: 'east=1,west=1' })).toMatchObject({ ...none, remove: ['node-2'] });
+    expect(changes(inZones({ zones }, 'east', 'east', 'west', 'east'), { zones: 'east=3,west=1' })).toMatchObject(none);
+  });
+
+  it('does not delete a node to move it', () => {
+    expect(changes(lab, { zones: 'east=1,west=2' })).toEqual({
+      ...none,
+      needsReplace: [{ key: 'zones', lab: zones, file: 'east=1,west=2' }],
+    });
+  });
+
+  it('matches its file after a follow-up has moved a node', () => {
+    const file = { zones, then: [{ do: 'failure-domain', on: 'node-1' }] };
+    expect(changes(inZones(file, 'rack-1', 'east', 'west'), file)).toEqual(none);
+  });
+
+  it('is exported without the nodes that its follow-ups add', () => {
+    const then = [{ do: 'add-member', with: { zone: 'north' } }];
+    const grown = inZones({ zones, then }, 'east', 'east', 'west', 'north', 'east');
+    const file = exportLabFile(grown, infoOf('lxd'));
+    expect(file).toMatchObject({ zones: ['east', 'east', 'west', 'east'], then });
+    expect(changes(grown, file)).toMatchObject(none);
+  });
+});

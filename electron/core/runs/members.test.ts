@@ -4,6 +4,7 @@ import { createFolderWithFiles } from '../../../test/fakes/own-recipes.ts';
 import { parseTestRecipeFile, buildRaftStatus, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 import { OpenChanges } from './recovery/open-changes.ts';
 import { Runs } from './runs.ts';
+import { labelKeys } from '../../engines/labels.ts';
 
 const file = parseTestRecipeFile(`databases: { raft: { kind: majority, status: raft } }
 join: [{ title: Check, on: leader, check: true, run: check }, { title: Join, run: join }, { title: Tune, run: tune }]
@@ -179,4 +180,22 @@ describe('recover-quorum', () => {
     failing.clear();
     expect((await recover(false)).error?.reason).toBe('loses-data');
   });
+});
+
+it('keeps the zone of a replaced node, even if `finish` has to create the new one', async () => {
+  const { runs, failing, done, nodes, replace } = await cluster(3);
+  await done(runs.addMember('a', 'north'));
+  failing.add('join');
+  const { id } = await replace('node-4');
+  await runs.undo(id);
+  await runs.waitUntilSettled(id);
+  expect(await nodes()).toHaveLength(3);
+  failing.clear();
+  await done(runs.finish('a'));
+  expect((await nodes()).map(({ labels }) => labels[labelKeys.zone])).toEqual([
+    undefined,
+    undefined,
+    undefined,
+    'north',
+  ]);
 });
