@@ -55,6 +55,11 @@ export interface ClientCheck {
 export interface DatabaseView extends DatabaseInfo {
   /** In milliseconds. Null while unknown. */
   readonly electionTimer: number | null;
+  /**
+   * How long a leader can be silent before it is replaced, as a recipe folder's status scripts report it. Missing while
+   * unknown, and if the servers disagree.
+   */
+  readonly failureTimeoutMs?: number;
   /** The size of the quorum, if it is not a majority, e.g. with Corosync's `two_node`. */
   readonly needed?: number;
   /**

@@ -50,6 +50,27 @@ export interface ReplicationTraits {
   readonly manager?: string;
   /** How the lag of a standby is measured, for display, e.g. `compared row by row`. */
   readonly lagSource?: string;
+  readonly forecast?: FaultReactions;
+}
+
+/** What is known about a product's reactions to faults. The forecasts say nothing about a reaction that is missing. */
+export interface FaultReactions {
+  /** The product's name for the time after which a silent leader is replaced, e.g. `election timer`, `ttl`. */
+  readonly timeoutName?: string;
+  /**
+   * Whether the leader gives up its role when its node is shut down cleanly. If false, the others wait for their
+   * timeout, as after a crash.
+   */
+  readonly handsOverOnStop?: boolean;
+  /** Whether a primary whose process is killed is started again on its node, normally before any failover. */
+  readonly restartsInPlace?: boolean;
+  /**
+   * What a follower does after it has lost its data.
+   * - `resync`: it copies the data again by itself.
+   * - `new-server`: it starts as a new server, and the others still count the vote of the old one.
+   * - `replace`: it cannot rejoin by itself.
+   */
+  readonly afterWipe?: 'resync' | 'new-server' | 'replace';
 }
 
 /** A product's names for roles, as they appear in the middle of a sentence. */

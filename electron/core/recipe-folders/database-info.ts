@@ -24,6 +24,7 @@ export function toDatabaseInfo(database: FileDatabase, file: Pick<RecipeFile, 'd
       ...(database.forwardsWrites ? { forwardsWrites: true } : {}),
       ...(kind === 'majority' && file.founders === 'all' ? { startsWithAllVoters: true } : {}),
       ...(managerTitle === undefined ? {} : { manager: managerTitle }),
+      ...(database.forecast ? { forecast: database.forecast } : {}),
     },
     ...(ports === null
       ? {}

@@ -39,6 +39,7 @@ databases:
     writtenBy: etcd
     forwardsWrites: true
     words: { id: Member ID }
+    forecast: { timeoutName: election timeout, handsOverOnStop: true, afterWipe: replace }
     status: exec etcd-status
 
 prepare:

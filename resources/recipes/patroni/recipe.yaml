@@ -57,6 +57,7 @@ databases:
     words: { leader: primary, follower: standby, term: timeline }
     # Before it promotes, a standby asks the others for their positions.
     promotedBy: { title: Patroni, needs: etcd, choosesNewest: true }
+    forecast: { timeoutName: ttl, handsOverOnStop: true, restartsInPlace: true, afterWipe: resync }
     indexCounts: bytes
     # The size of a file needs no lock on its table. The limit -2 marks what an interrupted DROP DATABASE has left.
     unreplicated: |
@@ -72,6 +73,7 @@ databases:
     writtenBy: etcd
     forwardsWrites: true
     words: { id: Member ID }
+    forecast: { timeoutName: election timeout, handsOverOnStop: true, afterWipe: replace }
     status: exec etcd-status
 
 prepare:

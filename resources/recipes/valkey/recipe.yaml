@@ -56,6 +56,7 @@ databases:
     data: /var/lib/valkey
     writtenBy: valkey-server
     promotedBy: { title: Sentinel, needs: sentinel }
+    forecast: { timeoutName: down-after-milliseconds, handsOverOnStop: false, restartsInPlace: true, afterWipe: resync }
     indexCounts: bytes
     onDisk:
       /etc/valkey/valkey.conf: appendonly yes

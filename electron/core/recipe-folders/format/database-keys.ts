@@ -1,4 +1,4 @@
-import { raftRoleNames, type ProductRoleNames } from '../../../../shared/model/replication.ts';
+import { raftRoleNames, type FaultReactions, type ProductRoleNames } from '../../../../shared/model/replication.ts';
 import { nameShape, nodePathShape, portShape, userKey } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
@@ -66,6 +66,33 @@ const failoverManagerShape = section('`promotedBy`', {
     'Whether the manager compares the replicas and always promotes the newest available one. If it does not, a single follower that has stopped replicating puts writes at risk.',
   ),
 });
+
+const forecastShape = section('`forecast`', {
+  timeoutName: optional(
+    strictLineShape(40),
+    null,
+    "The product's name for the setting that the status line reports as `failureTimeoutMs`, e.g. `ttl`.",
+  ),
+  handsOverOnStop: optional(
+    booleanShape,
+    null,
+    'Whether the leader gives up its role when its node is shut down cleanly. `false` means that the others wait for their timeout, as after a crash.',
+  ),
+  restartsInPlace: optional(
+    booleanShape,
+    null,
+    'For `primary`: whether a primary whose process is killed is started again on its node, normally before any failover.',
+  ),
+  afterWipe: optional(
+    enumShape('resync', 'replace'),
+    null,
+    '`resync` if a follower that has lost its data copies it again by itself, or `replace` if its node must be replaced.',
+  ),
+});
+
+/** Converts `forecast`, in which null stands for a reaction that the recipe does not declare. */
+const toFaultReactions = (forecast: typeof forecastShape.placeholder): FaultReactions =>
+  Object.fromEntries(Object.entries(forecast).filter(([, value]) => value !== null));
 
 /**
  * The shape of one entry under `databases` in `recipe.yaml`. The help texts of its keys become the reference manual.
@@ -174,6 +201,11 @@ export const databaseShape = section(
       null,
       'For `primary`: succeeds if the server on this node holds no data. Stopping it then needs no `force`, even if persistence is off.',
     ),
+    forecast: optional(
+      forecastShape,
+      null,
+      'How the product reacts to faults, for the forecasts in **Break**. They say nothing about a reaction that you leave out.',
+    ),
     indexCounts: optional(
       enumShape('bytes'),
       null,
@@ -195,5 +227,6 @@ export function toFileDatabase([id, entry]: readonly [string, typeof databaseSha
     label: entry.label ?? kind,
     data: entry.data === null ? null : { path: entry.data, user: entry.user },
     words: completeRoleNames(kind, entry.words),
+    forecast: entry.forecast === null ? null : toFaultReactions(entry.forecast),
   };
 }

@@ -1,5 +1,5 @@
 import type { DataFeature } from '../../../../shared/model/data.ts';
-import type { ProductRoleNames } from '../../../../shared/model/replication.ts';
+import type { FaultReactions, ProductRoleNames } from '../../../../shared/model/replication.ts';
 import type { ConnectionTemplate } from '../../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../../shared/model/request.ts';
 import type { NodeCapability } from '../../../engines/specs.ts';
@@ -159,6 +159,7 @@ export interface FileDatabase {
   readonly givenUp: BashScript | null;
   /** The unit of `index` in the status line. */
   readonly indexCounts: 'bytes' | null;
+  readonly forecast: FaultReactions | null;
   /**
    * Only for `primary` without `promotedBy`: the id of the action that promotes the node it runs on. That action has
    * `on: node`.

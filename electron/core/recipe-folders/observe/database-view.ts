@@ -1,12 +1,13 @@
 import { createReplica, type KnownServer, type Replica, type ReplicaKind } from '../../../../shared/model/replica.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { nodeLimits } from '../../../../shared/model/request.ts';
 import { markForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
-import { toObserved, type NodePollResult } from '../../observers/poll-nodes.ts';
+import { toObserved } from '../../observers/poll-nodes.ts';
 import { toDatabaseInfo } from '../database-info.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
+import { findLeaderNode, findNodeByAddress, findNodeById, type PolledNode } from './find-node.ts';
+import { readFollowerStream } from './follower-stream.ts';
 import type { StatusFailure } from './query-status.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import type { StatusLine } from './status-line.ts';
@@ -14,8 +15,7 @@ import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts'
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 
 /** The result of polling one database on one node: the last status line (`report`), and the state of the service. */
-export interface NodeStatusResult extends NodePollResult<StatusLine> {
-  readonly address: string;
+export interface NodeStatusResult extends PolledNode {
   readonly failure: StatusFailure | null;
   /** The line from the service's log that best explains why the server is stopped or unresponsive. */
   readonly logQuote: Quote | null;
@@ -50,6 +50,7 @@ export function buildFolderDatabaseView(
   const writableServers = listWritableServers(view, database, statuses);
   view = withClientPort(view, [...writableServers, ...statuses]);
   if (database.promotedBy !== null) view = withSuccessorsNeeded(view, statuses);
+  view = withFailureTimeout(view, statuses);
   view = withOutage(view, writableServers);
   if (database.kind !== 'primary') return view;
   return markStandbysNeedingMoreFollowers(withFollowersNeeded(view, writableServers), nodeResults);
@@ -85,6 +86,12 @@ function withClientPort(view: DatabaseView, statuses: readonly NodeStatus[]): Da
   const port = statuses.find((status) => status.port !== undefined)?.port;
   if (ports === undefined || port === undefined) return view;
   return { ...view, ports: { ...ports, clients: port, peers: ports.peers === ports.clients ? port : ports.peers } };
+}
+
+/** Adds the failure timeout if all servers that report one agree. Otherwise the product decides whose value counts. */
+function withFailureTimeout(view: DatabaseView, statuses: readonly NodeStatus[]): DatabaseView {
+  const [failureTimeoutMs, otherTimeoutMs] = new Set(statuses.flatMap((status) => status.failureTimeoutMs ?? []));
+  return failureTimeoutMs === undefined || otherTimeoutMs !== undefined ? view : { ...view, failureTimeoutMs };
 }
 
 /** Adds the quorum size, which status lines and the view both call `needed`, if any server reports it. */
@@ -361,31 +368,8 @@ function describePrimaryOrStandby(
       connected: followsUnknownNode ? false : connected,
       behind: null,
       exclude: [],
+      ...(connected === true ? readFollowerStream(node, leader, nodeResults) : {}),
     },
     ...(reasonNotPromoted === undefined ? {} : { passedOver: `${node} is not promoted: ${reasonNotPromoted}` }),
   };
-}
-
-/** Finds the node that last reported this server id as its own. */
-const findNodeById = (id: string | undefined, nodeResults: readonly NodeStatusResult[]): string | null =>
-  nodeResults.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
-
-/** Finds the node that a status names as its leader, by server id or by address. */
-function findLeaderNode({ leader, members = [] }: StatusLine, nodeResults: readonly NodeStatusResult[]): string | null {
-  if (leader === undefined) return null;
-  const listedLeader = members.find(({ id }) => id === leader);
-  return findNodeById(leader, nodeResults) ?? findNodeByAddress(listedLeader?.address ?? leader, nodeResults);
-}
-
-/**
- * Finds the node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. This works even if
- * the node's container is gone, because the last byte of an address is 10 + the number of the node.
- */
-function findNodeByAddress(address: string, nodeResults: readonly NodeStatusResult[]): string | null {
-  // Matches an IPv4 address, split into its first three bytes and its last byte, or else a node name.
-  const [, subnet, lastByte, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
-  if (name !== undefined) return name;
-  const nodeNumber = Number(lastByte) - 10;
-  const isInLabSubnet = nodeResults.some((result) => result.address.startsWith(`${subnet}.`));
-  return isInLabSubnet && nodeNumber >= nodeLimits.min && nodeNumber <= nodeLimits.max ? `node-${nodeNumber}` : null;
 }

@@ -35,6 +35,13 @@ const memberSchema = v.pipe(
   v.check((one) => one.address !== undefined || one.id !== undefined, 'needs an address or an id'),
 );
 
+const followerSchema = v.strictObject({
+  address: textSchema(200),
+  mode: v.optional(textSchema(20)),
+  synchronous: v.optional(booleanSchema),
+  lagBytes: v.optional(integerSchemaFrom(0)),
+});
+
 /** The fields are documented in docs/reference/recipe-scripts.md. */
 const statusLineSchema = v.strictObject({
   role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
@@ -47,6 +54,9 @@ const statusLineSchema = v.strictObject({
   index: v.optional(integerSchemaFrom(-1)),
   leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), textSchema(200))),
   members: v.optional(v.pipe(v.array(memberSchema, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
+  // The servers that replicate from this one.
+  followers: v.optional(v.array(followerSchema, 'must be a list')),
+  failureTimeoutMs: v.optional(integerSchemaFrom(1)),
   // How clients connect to this server.
   port: v.optional(v.pipe(integerSchemaFrom(1), v.maxValue(65_535, 'must be a port'))),
   tls: v.optional(booleanSchema),
@@ -117,8 +127,8 @@ export function parseStatusLine(output: string):
 
 /** For each kind of database, the fields of a status line that have no meaning. */
 const ignoredFieldsByKind = {
-  majority: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe'],
-  leaderless: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe', 'leader', 'passedOver'],
+  majority: ['connected', 'followers', 'needsFollowers', 'needsCandidates', 'failsafe'],
+  leaderless: ['connected', 'followers', 'needsFollowers', 'needsCandidates', 'failsafe', 'leader', 'passedOver'],
   primary: ['members', 'needed'],
 } as const;
 
