@@ -32,6 +32,7 @@
   import { LabState, setLab } from './lab-state.svelte.ts';
   import { setLinks } from './links/link-tasks.svelte.ts';
   import PartitionDialog from './links/partition-dialog.svelte';
+  import ZoneLinksDialog from './links/zone-links-dialog.svelte';
   import { setNetwork } from './network/network-state.svelte.ts';
   import PointMenu from './point-menu.svelte';
   import Recorder from './recorder/recorder.svelte';
@@ -266,6 +267,9 @@
   {/if}
   {#if services.links.dialogPartition !== null && lab.liveView !== null}
     <PartitionDialog view={lab.liveView} initialPartition={services.links.dialogPartition} />
+  {/if}
+  {#if services.links.dialogZones !== null && lab.liveView !== null}
+    <ZoneLinksDialog view={lab.liveView} zones={services.links.dialogZones} />
   {/if}
   {#if tests.sheetPreset !== null && lab.liveView !== null}<TestSheet
       view={lab.liveView}

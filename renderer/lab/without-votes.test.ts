@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import { activeBackup, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { describeNodeLoss, forecastNodeLoss, describeMemberRemoval } from './breaking/forecast.ts';
+import { describeFault } from './breaking/fault-forecast.ts';
+import { forecastNodeLoss, describeMemberRemoval } from './breaking/forecast.ts';
 import { buildNodeCards } from './canvas/card.ts';
 import { listLeaderBeliefs, explainDisagreement } from './side/beliefs.ts';
 import { listReplicaFacts } from './side/replica-facts.ts';
@@ -106,14 +107,14 @@ describe('what breaking it would do', () => {
       'OVN NB accepts no writes until you promote one of the 2 backups',
     ]);
     expect(forecastNodeLoss(well, ['node-2'])).toEqual(['OVN NB keeps its active copy, and 1 backup can take over']);
-    expect(describeNodeLoss(well, 'node-1')).toBe(
+    expect(describeFault(well, { kind: 'kill', nodes: ['node-1'] })).toBe(
       'node-1 is the active server. OVN NB accepts no writes until you promote one of the 2 backups.',
     );
-    expect(describeNodeLoss(well, 'node-1', true)).toContain('until the drill promotes one of the 2 backups');
+    expect(describeFault(well, { kind: 'kill', nodes: ['node-1'], isDrill: true })).toContain(
+      'until the drill promotes one of the 2 backups',
+    );
     const managed = lab(activeBackup(['active', 'backup'], 1, { promotedBy: 'Pacemaker' }));
-    expect(forecastNodeLoss(managed, ['node-1'])).toEqual([
-      'OVN NB accepts no writes until Pacemaker promotes the backup',
-    ]);
+    expect(forecastNodeLoss(managed, ['node-1'])).toEqual(['OVN NB accepts no writes until Pacemaker promotes node-2']);
   });
 
   test('a removal does not count votes', () => {

@@ -3,6 +3,7 @@ import { notReplicating, withReplicaOverrides } from '../../test/fakes/shared/ju
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, hanging, impairedBy, membership } from '../../test/fakes/shared/states.ts';
+import { withSynchronousStandby } from '../../test/fakes/shared/synchronous.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LinkState } from '../model/link.ts';
 import { forecastLinkFaults } from './link-forecast.ts';
@@ -233,5 +234,21 @@ it('does not blame a cut for a voter that is down, or for clients whose port sta
   const twoPorts = copies({ ports: { peers: 7000, clients: 7001 } });
   expect(forecastFor([twoPorts], partitionFaults([1], [2, 3], { port: 7000 }))).toContain(
     'goes on taking writes to OVN NB. ',
+  );
+});
+
+it('takes the synchronous mode of a manager into account', () => {
+  const synchronous = [membership(), withSynchronousStandby(copies(byPacemaker), 'node-3')];
+  expect(forecastFor(synchronous)).toContain('and promotes node-3. No acknowledged write is lost');
+  expect(forecastFor(synchronous, partitionFaults([3], [1, 2]))).toContain(
+    'Commits wait until Pacemaker no longer treats node-3 as synchronous',
+  );
+});
+
+it('promises no promotion if the synchronous standby is cut off with the primary', () => {
+  const members = cluster(['up', 'up', 'up', 'up', 'up'], true, { id: 'corosync', protocol: 'corosync' });
+  const five = activeBackup(['active', 'backup', 'backup', 'backup', 'backup'], 1, byPacemaker);
+  expect(forecastFor([members, withSynchronousStandby(five, 'node-2')], partitionFaults([1, 2], [3, 4, 5]))).toContain(
+    'can promote no backup on the other side, so writes stop',
   );
 });

@@ -1,4 +1,4 @@
-import { listFailoverReadyNodes, listReplicatingStandbys } from './activity.ts';
+import { listFailoverReadyNodes, listPromotableReplicas, listReplicatingStandbys } from './activity.ts';
 import { canWrite } from './can-write.ts';
 import { forecastFencing } from './fencing-forecast.ts';
 import { getRolePhrases } from './role-phrases.ts';
@@ -9,9 +9,10 @@ import { listLabLinks } from '../links/reach.ts';
 import { getClientTraffic, withLinkFaultEffects, getPeerTraffic } from './mark-links.ts';
 import { hasElections } from '../model/replication.ts';
 import type { DatabaseView } from '../model/database.ts';
-import type { Replica } from '../model/replica.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
 import type { LabView } from '../model/lab.ts';
 import type { LabLink, LinkInput } from '../model/link.ts';
+import { describeCommitPause, hasSynchronousStandby } from './commit-forecast.ts';
 import { getTally } from './quorum.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { formatList } from '../text/sentences.ts';
@@ -23,6 +24,9 @@ import { omitKeys } from '../omit-keys.ts';
  * their names.
  */
 const namesPlaceholder = '{databases}';
+
+const noForecast = 'The state of the databases is not known, so there is no forecast';
+const isStateUnknown = (database: DatabaseView) => getTally(database).state === 'unknown';
 
 /**
  * Predicts the effect of link faults without applying them: who can still write, which side has the majority, whether
@@ -37,8 +41,7 @@ export function forecastLinkFaults(
   requestedLinks: readonly LinkInput[],
   mode: 'link' | 'partition' = 'link',
 ): readonly string[] {
-  if (view.databases.every((database) => getTally(database).state === 'unknown'))
-    return ['The state of the databases is not known, so there is no forecast'];
+  if (view.databases.every(isStateUnknown)) return [noForecast];
   const applyFaults = mode === 'link' ? applyLinkFaults : applyPartition;
   const addedLinks = requestedLinks.flatMap((link) => expandToNetworks(link, view));
   const viewWithFaults = viewWithLinks(view, applyFaults(listLabLinks(view), addedLinks));
@@ -48,6 +51,7 @@ export function forecastLinkFaults(
     databases: view.databases.map((database) => withLinkFaultEffects(clearLinkEffects(database), links)),
   };
   const sentences = forecastAllDatabases(forecastView, links);
+  if (sentences.length === 0 && view.databases.some(isStateUnknown)) return [noForecast];
   // The end of the headline, e.g. `can lose any 1 node`. It does not depend on the time.
   const marginClause = canWrite(forecastView, /* lostNodes */ []).canWrite
     ? computeVerdict({ ...forecastView, warnings: [] }, /* now */ 0).clause
@@ -88,7 +92,10 @@ function forecastAllDatabases(view: LabView, links: KnownLinks): readonly string
 function clearLinkEffects(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((replica): Replica => {
     const withoutEffects = omitKeys(replica, 'cutFrom', 'farFrom', 'reachedBy');
-    return isCutFromPeers(replica) ? clearSymptomsOfCut(withoutEffects) : withoutEffects;
+    if (!isCutFromPeers(replica)) return withoutEffects;
+    // A failover manager passes over a standby that is cut off. In synchronous mode, it still does after the cut.
+    const staysPassedOver = hasElections(database) || hasSynchronousStandby(database);
+    return clearSymptomsOfCut(staysPassedOver ? withoutEffects : omitKeys(withoutEffects, 'passedOver'));
   });
   // A present outage, and what the failover manager predicts now, may be due to the present cuts too.
   const hasCuts = database.replicas.some((replica) => isCutFromPeers(replica) || isCutFromSomeClients(replica));
@@ -132,7 +139,10 @@ function isCutFromAllRemoteClients(replica: Replica): boolean {
 
 /** Predicts the effect on one database: of the cuts, on its clients, and of slow links. */
 function forecastDatabase(database: DatabaseView, view: LabView, links: KnownLinks): readonly string[] {
-  if (getTally(database).state === 'unknown') return [];
+  if (isStateUnknown(database))
+    return isManagerDatabase(database)
+      ? []
+      : [`There is no forecast for ${namesPlaceholder}, whose state is not known`];
   return [...forecastPeerCuts(database, view), ...forecastClientCuts(database), ...forecastSlowLinks(database, links)];
 }
 
@@ -221,7 +231,8 @@ function forecastCutOffStandbys(
   const sentences = [
     commitsWait
       ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${getRolePhrases(database).backupNoun}s confirm them`
-      : `${primary.node} goes on taking writes to ${namesPlaceholder}${clientsText}`,
+      : (describeCommitPause(database, cutOffNodes) ??
+        `${primary.node} goes on taking writes to ${namesPlaceholder}${clientsText}`),
     `${formatNodeList(cutOffNodes)} ${cutOffNodes.length === 1 ? 'gets' : 'get'} no more writes`,
   ];
   const hasFailoverManager = database.promotedBy !== undefined;
@@ -268,11 +279,30 @@ function forecastManager(database: DatabaseView, view: LabView, primaryNode: str
   // The other side has the quorum, so the manager tries to promote a standby there.
   const failoverObstacle = findFailoverObstacle(database, primaryNode);
   if (failoverObstacle !== undefined) return [`${primaryNode} is left out. ${failoverObstacle}`];
-  if (withoutQuorum === 'freezes') return [splitSentence];
+  const candidates = listCandidatesWithQuorum(database, managerDatabase);
+  const canPromote = candidates.length >= (database.successorsNeeded ?? 1);
+  if (withoutQuorum === 'freezes') return canPromote ? [splitSentence] : null;
+  const demotion = `${failoverManager} stops ${namesPlaceholder} on ${primaryNode}`;
+  const { backupNoun } = getRolePhrases(database);
+  if (!canPromote) return [`${demotion}, and can promote no ${backupNoun} on the other side, so writes stop`];
+  const candidateNodes = candidates.map(({ node }) => node);
   return [
-    `${failoverManager} stops ${namesPlaceholder} on ${primaryNode}, and promotes ${formatNodeList(tally.voting, 'or')}`,
-    `What ${primaryNode} acknowledges until then is lost`,
+    `${demotion}, and promotes ${formatNodeList(candidateNodes, 'or')}`,
+    candidates.every(({ sync }) => sync?.synchronous === true)
+      ? `No acknowledged write is lost, because commits on ${primaryNode} wait for a synchronous ${backupNoun}`
+      : `What ${primaryNode} acknowledges until then is lost`,
   ];
+}
+
+/** Lists the standbys that the failover manager could promote on the side that has its quorum. */
+function listCandidatesWithQuorum(database: DatabaseView, managerDatabase: DatabaseView): readonly Replica[] {
+  const { voting } = getTally(managerDatabase);
+  // A manager that is only a client of the voters also works on a node whose own voter is down.
+  const reachesQuorum = (replica: Replica) =>
+    managerDatabase.traits.needsAllLinks !== true &&
+    replica.cutFrom !== undefined &&
+    voting.some((voter) => !isCutFrom(replica, voter));
+  return listPromotableReplicas(database).filter((replica) => voting.includes(replica.node) || reachesQuorum(replica));
 }
 
 /**

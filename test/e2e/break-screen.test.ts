@@ -45,11 +45,11 @@ test('the Break menu has a forecast in each row, and each confirmation starts on
   const server = await openScreen(page);
   await openList(page);
   await expect(list(page).getByRole('menuitem')).toHaveText([
-    /^\s*Kill…\s*New leader, then writes go on/,
-    /^\s*Stop…\s*New leader/,
-    /^\s*Pause…\s*New leader/,
-    /^\s*Kill database server…\s*New leader/,
-    /^\s*Disconnect…\s*New leader/,
+    /^\s*Kill…\s*OVN NB: about 1 to 2\ss without writes/,
+    /^\s*Stop…\s*Hands over at once/,
+    /^\s*Pause…\s*OVN NB: .*; its clients hang/,
+    /^\s*Kill database server…\s*OVN NB: .*; the node stays up/,
+    /^\s*Disconnect…\s*OVN NB: .*; it keeps running/,
     /^\s*Isolate from the others…\s*Clients on node-1 cannot write/,
     /^\s*Partition…/,
     /^\s*Slow or lossy link to/,

@@ -29,7 +29,7 @@ test('if the leader is killed, the strip, the cards and the recorder show it, an
   await recordCell(page, 'OVN Northbound');
 
   const question = await lab.breakNode(leader, 'Kill');
-  await expect(question).toContainText(' leads OVN NB');
+  await expect(question).toContainText(/ leads (OVN NB|both databases|all three databases)/);
   await expect(question).toContainText('quorum (2 of 3) and');
   await question.getByRole('button', { name: `Kill ${leader}` }).click();
 

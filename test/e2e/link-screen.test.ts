@@ -63,14 +63,14 @@ test('a partition has a forecast, shows the build and a refusal, and is sent onc
   await expect(dialog.getByRole('radio', { name: 'Ring' })).toBeDisabled();
   await expect(dialog).toContainText(`quorate partition ${lab} --isolate node-2`);
   await dialog.getByRole('radio', { name: 'Choose the sides' }).check();
-  await dialog.getByRole('radiogroup', { name: 'Side of node-3' }).getByLabel('3').check();
+  await dialog.getByRole('radiogroup', { name: 'Side of node-3' }).getByLabel('C').check();
   await expect(dialog.getByRole('region', { name: 'Forecast' })).toContainText('writes stop');
   server.send('netImage', 'Step 3/5 : RUN apt-get install nftables');
   await dialog.getByRole('button', { name: `Partition ${lab}` }).dblclick();
   await expect(dialog).toContainText('apt-get install nftables');
   refuse({ code: 'engine/failed', message: 'The kernel has no nftables.' });
   await expect(dialog.getByRole('alert')).toHaveText('The kernel has no nftables.');
-  const partition = { shape: 'groups', groups: [['node-2'], ['node-1'], ['node-3']] };
+  const partition = { shape: 'groups', groups: [['node-1'], ['node-2'], ['node-3']] };
   expect(inputs(server, 'links.partition')).toEqual([{ lab, partition }]);
 });
 

@@ -17,5 +17,6 @@ export const dqliteReplication: Replication = {
     words: { ...raftRoleNames, id: 'Raft ID' },
     assignsVotes: true,
     forwardsWrites: true,
+    forecast: { handsOverOnStop: true, afterWipe: 'replace' },
   },
 };

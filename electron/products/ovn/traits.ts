@@ -11,6 +11,7 @@ export const ovsdbRaft: Replication = {
     listsVoters: true,
     // The random part of the election timeout in milliseconds: `ELECTION_RANGE_MSEC` in ovsdb/raft.c.
     electionSpread: 1000,
+    forecast: { timeoutName: 'election timer', handsOverOnStop: true, afterWipe: 'replace' },
   },
 };
 

@@ -18,5 +18,6 @@ export const streamingReplication: Replication = {
       id: 'Server ID',
     },
     lagSource: 'as reported by the primary',
+    forecast: { afterWipe: 'replace' },
   },
 };

@@ -4,6 +4,7 @@
   import Lock from '@lucide/svelte/icons/lock';
   import Zap from '@lucide/svelte/icons/zap';
   import { DropdownMenu } from 'bits-ui';
+  import { tick } from 'svelte';
   import { isPrintableKey } from '../../lib/key-press.ts';
   import Icon from '../../parts/icon.svelte';
   import Mark from '../../parts/mark.svelte';
@@ -11,11 +12,12 @@
   import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
   import BreakNodes from './break-nodes.svelte';
-  import type { BreakRow, BreakState } from './break-state.svelte.ts';
+  import type { BreakRow } from './break-row.ts';
+  import type { BreakState } from './break-state.svelte.ts';
 
   /**
-   * The Break menu in the top bar. It lists the faults that can be injected into one node and its links, each with a
-   * forecast, and explains the highlighted fault at the bottom.
+   * The Break menu in the top bar. It lists the faults that can be injected into a node or zone and its links, each
+   * with a forecast, and explains the highlighted fault at the bottom.
    */
   interface Props {
     breakState: BreakState;
@@ -26,6 +28,8 @@
   const id = $props.id();
   let highlightedId = $state<string | null>(null);
   const rows = $derived(breakState.isOpen ? breakState.rows : { node: [], links: [] });
+  let menu = $state<HTMLElement | null>(null);
+  const zone = $derived(breakState.chosenZone);
   const allRows = $derived([...rows.node, ...rows.links]);
   const explainedRow = $derived(allRows.find((row) => row.id === highlightedId) ?? allRows[0]);
 
@@ -44,6 +48,12 @@
     element.focus();
   }
 
+  /** A zone has fewer rows than a node, so the row that had the focus may be gone. */
+  async function keepFocusInMenu(): Promise<void> {
+    await tick();
+    if (menu?.querySelector(':focus') === null) menu.querySelector<HTMLElement>('.menu-item')?.focus();
+  }
+
   function onkeydowncapture(event: KeyboardEvent): void {
     const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     const isOnSubmenuTrigger = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
@@ -52,9 +62,8 @@
     if (isPrintableKey(event) || event.key === ' ') breakState.close();
     else if (direction === undefined || isOnSubmenuTrigger) return;
     else {
-      // The left and right arrows choose the previous or next node.
-      const currentIndex = breakState.nodes.indexOf(breakState.chosenNode ?? '');
-      breakState.chooseNode(breakState.nodes.at((currentIndex + direction) % breakState.nodes.length) ?? '');
+      breakState.chooseNeighbour(direction);
+      void keepFocusInMenu();
     }
     event.preventDefault();
     event.stopPropagation();
@@ -69,7 +78,9 @@
         icon={ChevronRight}
         size={14}
       />{:else}<Mark kind={outlook.mark} size={14} />{/if}
-    {outlook.text}
+    <span>
+      {outlook.text}{#if outlook.note !== undefined}<span class="dim">; {outlook.note}</span>{/if}
+    </span>
   </span>
 {/snippet}
 
@@ -116,6 +127,7 @@
   </DropdownMenu.Trigger>
   <DropdownMenu.Portal>
     <DropdownMenu.Content
+      bind:ref={menu}
       class="menu break"
       align="end"
       sideOffset={6}
@@ -124,10 +136,12 @@
       {onkeydowncapture}
       onOpenAutoFocus={() => (previouslyFocused ??= document.activeElement)}
       {onCloseAutoFocus}
-      aria-label={labWords.node.breakMenuLabel(breakState.chosenNode ?? '')}
+      aria-label={labWords.node.breakMenuLabel(
+        zone === null ? (breakState.chosenNode ?? '') : words.zone.label(zone.name),
+      )}
     >
       <div class="header"><b aria-hidden="true">{words.menuName}</b><BreakNodes breaks={breakState} /></div>
-      {@render group(words.node, rows.node, { isFirst: true })}
+      {@render group(zone === null ? words.node : words.zone.heading, rows.node, { isFirst: true })}
       {@render group(words.links, rows.links, { isFirst: rows.node.length === 0 })}
       <p class="details" id="{id}-details" aria-hidden="true">
         <Unbroken text={(explainedRow?.listDetails() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
@@ -138,7 +152,7 @@
 
 <style>
   :global(.menu.break) {
-    width: 476px;
+    width: 584px;
     max-width: calc(100vw - 16px);
     padding: 0 6px;
     box-shadow: var(--e-3);
@@ -175,7 +189,7 @@
   .column-headings span + span,
   .outlook {
     flex: none;
-    width: 228px;
+    width: 356px;
   }
   .outlook {
     display: flex;

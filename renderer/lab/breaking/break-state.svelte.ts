@@ -13,16 +13,18 @@ import Unplug from '@lucide/svelte/icons/unplug';
 import { planPartition } from '../../../shared/links/partition.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
+import { listZones, type NodeGroup } from '../../../shared/model/zones.ts';
 import { forecastLinkFaults } from '../../../shared/verdict/link-forecast.ts';
-import type { MenuItem } from '../../parts/kinds.ts';
 import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import type { LinkTasks } from '../links/link-tasks.svelte.ts';
 import { labWords } from '../words.ts';
-import { predictFencingEffect } from './fencing.ts';
-import { nodeFaultActions, forecastNodeFault, forecastNodeLoss, listDatabaseLeaders } from './forecast.ts';
+import type { BreakRow, BreakRows } from './break-row.ts';
+import { forecastFault } from './fault-forecast.ts';
+import { nodeFaultActions, listDatabaseLeaders } from './forecast.ts';
 import type { NodeTasks } from './node-tasks.svelte.ts';
-import { getIsolationOutlook, getNodeLossOutlook, type FaultOutlook } from './outlook.ts';
+import { getIsolationOutlook } from './outlook.ts';
+import { buildZoneRows } from './zone-rows.ts';
 import type { DiskTasks, DiskFaultChoice } from './disk-tasks.svelte.ts';
 
 const words = labWords.break;
@@ -38,29 +40,14 @@ const icons: Readonly<Record<NodeFaultKind, LucideIcon>> = {
   process: ServerOff,
 };
 
-/** A row of the Break menu. It either injects a fault (`run`) or opens a submenu (`items`). */
-export type BreakRow = {
-  readonly id: string;
-  readonly title: string;
-  readonly icon: LucideIcon;
-  /**
-   * The short forecast beside the fault: a status mark and a text. For a row that leads to further choices, only a text
-   * that lists them.
-   */
-  readonly outlook: Pick<FaultOutlook, 'text'> & Partial<FaultOutlook>;
-  /** Returns what the fault does and its consequences, as sentences without a full stop. */
-  listDetails(): readonly string[];
-  /** Set if the lab lacks a setting that the fault needs. The outlook and the details then name that setting. */
-  readonly isDisabled?: true;
-} & ({ run(): void } | { readonly items: readonly MenuItem[] });
-
 /**
- * The state of the Break menu: the chosen node, and the rows for all faults of that node, its disk and its links. Each
- * fault asks for confirmation.
+ * The state of the Break menu: the chosen node or zone, and the rows for all faults of it, its disk and its links.
+ * Each fault asks for confirmation.
  */
 export class BreakState {
   #isOpen = $state(false);
   #chosenNode = $state<string | null>(null);
+  #chosenZone = $state<string | null>(null);
 
   constructor(
     private readonly lab: LabState,
@@ -87,6 +74,17 @@ export class BreakState {
     return nodes.find((name) => name === this.#chosenNode) ?? nodes[0] ?? null;
   }
 
+  /** The zones in which a node can be broken now. */
+  get zones(): readonly NodeGroup[] {
+    const { nodes } = this;
+    return listZones(this.lab.liveView?.nodes ?? []).filter((zone) => zone.nodes.some((node) => nodes.includes(node)));
+  }
+
+  /** The zone whose faults are shown in place of a node's, or null. */
+  get chosenZone(): NodeGroup | null {
+    return this.zones.find(({ name }) => name === this.#chosenZone) ?? null;
+  }
+
   canBreak(node: string): boolean {
     return this.nodes.includes(node);
   }
@@ -103,6 +101,7 @@ export class BreakState {
     // If the recipe names no main database, the first database counts.
     const mainLeader = leaders[Math.max(0, mainDatabaseIndex)]?.node;
     this.#chosenNode = node ?? this.lab.selectedNode ?? mainLeader ?? null;
+    this.#chosenZone = null;
     this.#isOpen = true;
   };
 
@@ -112,29 +111,51 @@ export class BreakState {
 
   chooseNode(node: string): void {
     this.#chosenNode = node;
+    this.#chosenZone = null;
   }
 
-  /** The faults of the chosen node, and those of its links. */
-  get rows(): { readonly node: readonly BreakRow[]; readonly links: readonly BreakRow[] } {
+  chooseZone(zone: string): void {
+    this.#chosenZone = zone;
+  }
+
+  /** Chooses the previous (-1) or next (1) target. The zones come after the nodes. */
+  chooseNeighbour(direction: number): void {
+    const { nodes, zones, chosenZone } = this;
+    const count = nodes.length + zones.length;
+    const index =
+      chosenZone === null
+        ? nodes.indexOf(this.chosenNode ?? '')
+        : nodes.length + zones.findIndex(({ name }) => name === chosenZone.name);
+    const nextIndex = (index + direction + count) % count;
+    const zone = zones[nextIndex - nodes.length];
+    if (zone === undefined) this.chooseNode(nodes[nextIndex] ?? '');
+    else this.chooseZone(zone.name);
+  }
+
+  /** The faults of the chosen node or zone, and those of its links. */
+  get rows(): BreakRows {
     const view = this.lab.liveView;
     const node = view?.nodes.find(({ name }) => name === this.chosenNode);
     if (view === null || node === undefined) return { node: [], links: [] };
-    const outlook = getNodeLossOutlook(view, node.name);
+    const { chosenZone, nodeTasks, linkTasks } = this;
+    if (chosenZone !== null) return buildZoneRows(view, chosenZone, { nodeTasks, linkTasks });
+    const database = this.drillTasks.database?.id;
     const faultRows = this.#listNodeFaults(node).map((kind): BreakRow => {
       const isDrill = kind === 'process';
+      const { outlook, sentences } = forecastFault(view, { kind, nodes: [node.name], isDrill, database });
       return {
         id: kind,
         title: words.withEllipsis(isDrill ? words.killServerItem : words.titles[kind]),
         icon: icons[kind],
-        outlook: getNodeLossOutlook(predictFencingEffect(view, node.name, kind).view, node.name),
-        listDetails: () => [words.actionExplanations[kind], ...forecastNodeFault(view, node.name, kind, isDrill)],
+        outlook,
+        listDetails: () => [words.actionExplanations[kind], ...sentences],
         // Only a drill can kill just the server.
         run: () =>
           void (isDrill ? this.drillTasks.confirmAndStart(kind, node.name) : this.nodeTasks.runAction(node.name, kind)),
       };
     });
     return {
-      node: [...faultRows.filter(({ id }) => id !== 'cut'), ...this.#buildDiskRows(view, node, outlook)],
+      node: [...faultRows.filter(({ id }) => id !== 'cut'), ...this.#buildDiskRows(view, node)],
       links: [...faultRows.filter(({ id }) => id === 'cut'), ...this.#buildLinkRows(view, node)],
     };
   }
@@ -152,21 +173,21 @@ export class BreakState {
    * Builds the rows for disk faults. `power` and `wipe` happen once and take the node down, so each has its own row.
    * The persistent faults, such as a slow or full disk, share a submenu.
    */
-  #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
+  #buildDiskRows(view: LabView, node: NodeView): readonly BreakRow[] {
     const { diskTasks } = this;
     const diskFaults = diskTasks.listFaults(view, node);
     const createInjector = (kind: DiskFaultChoice) => () => void diskTasks.confirmAndInject(node.name, kind);
-    const buildRow = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
-      id: kind,
-      title: words.withEllipsis(words.disk.titles[kind]),
-      icon,
-      outlook: nodeLossOutlook,
-      listDetails: () => [
-        words.disk.explanations[kind],
-        ...(kind === 'power' ? forecastNodeLoss(view, [node.name], false) : []),
-      ],
-      run: createInjector(kind),
-    });
+    const buildRow = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => {
+      const { outlook, sentences } = forecastFault(view, { kind, nodes: [node.name] });
+      return {
+        id: kind,
+        title: words.withEllipsis(words.disk.titles[kind]),
+        icon,
+        outlook,
+        listDetails: () => [words.disk.explanations[kind], ...sentences],
+        run: createInjector(kind),
+      };
+    };
     const persistentFaults = diskFaults.filter((kind) => kind !== 'power' && kind !== 'wipe');
     const badDiskRow: BreakRow = {
       id: 'disk',

@@ -5,7 +5,7 @@ import { usesVirtualMachines, type Parameter } from '../../../shared/model/reque
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { describeNodeLoss } from './forecast.ts';
+import { describeFault } from './fault-forecast.ts';
 
 const words = labWords.break.disk;
 
@@ -68,7 +68,7 @@ export class DiskTasks {
     const fault = faultByChoice[choice];
     const isConfirmed = await this.shell.questions.confirm({
       title: labWords.break.question(words.actionsOnNode[choice](node)),
-      lead: fault.is === 'bad' ? `${words.durationNote}.` : describeNodeLoss(view, node),
+      lead: fault.is === 'bad' ? `${words.durationNote}.` : describeFault(view, { kind: fault.is, nodes: [node] }),
       affectedObjects: [[labWords.break.howLabel, words.explanations[choice]]],
       cancelTitle: labWords.break.cancel,
       confirmTitle: words.actionsOnNode[choice](node),

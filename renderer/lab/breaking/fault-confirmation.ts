@@ -2,9 +2,11 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { fillNodeCommandTemplates, type NodeCommandTemplates } from '../../../shared/node-command-templates.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import type { NodeGroup } from '../../../shared/model/zones.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import type { ConfirmationQuestion } from '../../lib/questions.svelte.ts';
 import { labWords } from '../words.ts';
-import { describeNodeLoss } from './forecast.ts';
+import { describeFault } from './fault-forecast.ts';
 import type { DisruptiveAction } from './disruptive-action.ts';
 
 const words = labWords.break;
@@ -32,7 +34,11 @@ export function buildFaultConfirmation(
   view: LabView,
   node: string,
   action: DisruptiveAction,
-  options: { readonly commandTemplates: NodeCommandTemplates | null; readonly isDrill: boolean },
+  options: {
+    readonly commandTemplates: NodeCommandTemplates | null;
+    readonly isDrill: boolean;
+    readonly database?: string | undefined;
+  },
 ): ConfirmationQuestion {
   const nodeView = view.nodes.find(({ name }) => name === node);
   const commands =
@@ -42,7 +48,7 @@ export function buildFaultConfirmation(
   const actionText = words.actionsOnNode[action](node);
   return {
     title: words.question(actionText),
-    lead: describeNodeLoss(view, node, options.isDrill, action),
+    lead: describeFault(view, { kind: action, nodes: [node], isDrill: options.isDrill, database: options.database }),
     affectedObjects: [
       [words.howLabel, words.actionExplanations[action]],
       ...(commands.length === 0 ? [] : [[words.command, commands.map((line) => `\`${line}\``).join('\n')] as const]),
@@ -50,6 +56,23 @@ export function buildFaultConfirmation(
     ],
     cancelTitle: words.cancel,
     confirmTitle: options.isDrill ? words.andMeasure(actionText) : actionText,
+    isDangerous: true,
+  };
+}
+
+/** Builds the confirmation dialog for killing the nodes of a zone. */
+export function buildZoneKillConfirmation(view: LabView, { name, nodes }: NodeGroup): ConfirmationQuestion {
+  const actionText = words.actionsOnNode.kill(words.zone.label(name));
+  return {
+    title: words.question(actionText),
+    lead: describeFault(view, { kind: 'kill', nodes }),
+    affectedObjects: [
+      [words.zone.nodesLabel, nodes.join(', ')],
+      [words.howLabel, words.actionExplanations.kill],
+      [words.command, `\`${formatShellLine(['quorate', 'kill', view.name, name])}\``],
+    ],
+    cancelTitle: words.cancel,
+    confirmTitle: actionText,
     isDangerous: true,
   };
 }

@@ -4,9 +4,8 @@ import { buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { byPacemaker, membership, twoBackups } from '../../../test/fakes/shared/states.ts';
 import type { DisruptiveAction } from './disruptive-action.ts';
-import { predictFencingEffect } from './fencing.ts';
-import { forecastNodeFault } from './forecast.ts';
-import { getIsolationOutlook, getNodeLossOutlook } from './outlook.ts';
+import { forecastFault } from './fault-forecast.ts';
+import { getIsolationOutlook } from './outlook.ts';
 
 const fencing = { favouredNode: 'node-1', fencedNodes: [], awaitedNodes: [] };
 const unfenced = [membership(), twoBackups(byPacemaker)];
@@ -26,8 +25,9 @@ it.for<[DisruptiveAction, string, string, string, DatabaseView[]]>([
   ['cut', 'node-2', 'Writes go on', 'node-1 fences node-2', two],
 ])('forecasts for %s of %s: %s, %s', ([action, node, outlook, sentence, databases]) => {
   const view = buildViewWithLinkFaults(databases, []);
-  expect(getNodeLossOutlook(predictFencingEffect(view, node, action).view, node).text).toBe(outlook);
-  expect(forecastNodeFault(view, node, action, false).join('. ')).toContain(sentence);
+  const forecast = forecastFault(view, { kind: action, nodes: [node] });
+  expect(forecast.outlook.text).toBe(outlook);
+  expect(forecast.sentences.join('. ')).toContain(sentence);
 });
 
 it.for<[string, string, DatabaseView[]]>([

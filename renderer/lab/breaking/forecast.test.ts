@@ -3,7 +3,8 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Replica, ReplicaKind } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { listNodeActions, describeNodeLoss, forecastNodeLoss, describeMemberRemoval } from './forecast.ts';
+import { describeFault } from './fault-forecast.ts';
+import { listNodeActions, forecastNodeLoss, describeMemberRemoval } from './forecast.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { dqlite } from '../../../test/fakes/shared/traits.ts';
 
@@ -45,7 +46,9 @@ describe('forecast', () => {
   it('does not mention votes if the load balancer is lost', () => {
     const balanced = { ...three, nodes: [{ name: 'balancer', auxiliary: 'balancer', entry: true } as NodeView] };
     expect(forecastNodeLoss(balanced, ['balancer'])).toEqual(['Clients can no longer reach the databases']);
-    expect(describeNodeLoss(balanced, 'balancer')).toBe('Clients can no longer reach the databases.');
+    expect(describeFault(balanced, { kind: 'kill', nodes: ['balancer'] })).toBe(
+      'Clients can no longer reach the databases.',
+    );
     expect(forecastNodeLoss(balanced, ['node-1'])).toHaveLength(2);
   });
 
@@ -102,13 +105,15 @@ describe('forecast', () => {
 });
 
 it('provides the text of confirmations', () => {
-  expect(describeNodeLoss(three, 'node-1')).toBe(
+  expect(describeFault(three, { kind: 'kill', nodes: ['node-1'] })).toBe(
     'node-1 leads OVN NB. OVN NB keeps quorum (2 of 3) and elects a new leader. OVN SB keeps quorum (2 of 3).',
   );
-  expect(describeNodeLoss(view(database('OVN NB', 'leader', 'voter')), 'node-2')).toBe(
+  expect(describeFault(view(database('OVN NB', 'leader', 'voter')), { kind: 'kill', nodes: ['node-2'] })).toBe(
     'OVN NB loses quorum: 1 of 2 responds, 2 are needed.',
   );
-  expect(describeNodeLoss(view(database('OVN NB', 'leader', 'none')), 'node-2')).toBe('No database loses a vote.');
+  expect(describeFault(view(database('OVN NB', 'leader', 'none')), { kind: 'kill', nodes: ['node-2'] })).toBe(
+    'No database loses a vote.',
+  );
   expect(describeMemberRemoval(three, 'node-3')).toBe(
     'OVN NB and OVN SB shrink from 3 voters to 2 and can then lose 0.',
   );
@@ -145,6 +150,10 @@ it('offers what the state of the node allows', () => {
 
 it('says first that writes already fail', () => {
   const dead = view(activeBackup(['dead', 'backup', 'backup']));
-  expect(describeNodeLoss(dead, 'node-2', true)).toBe('Writes already fail: OVN NB has no active copy.');
-  expect(describeNodeLoss(view(activeBackup(['active', 'active'])), 'node-2')).toMatch(/^OVN NB is split: /);
+  expect(describeFault(dead, { kind: 'kill', nodes: ['node-2'], isDrill: true })).toBe(
+    'Writes already fail: OVN NB has no active copy.',
+  );
+  expect(describeFault(view(activeBackup(['active', 'active'])), { kind: 'kill', nodes: ['node-2'] })).toMatch(
+    /^OVN NB is split: /,
+  );
 });

@@ -14,7 +14,6 @@ import { nodeLimits } from '../../../shared/model/request.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import { labWords } from '../words.ts';
 import type { DisruptiveAction } from './disruptive-action.ts';
-import { predictFencingEffect } from './fencing.ts';
 
 const words = labWords.break;
 
@@ -72,52 +71,73 @@ export function describeLeadership(view: LabView, name: string): string | null {
   return databaseWithRoleNoun?.traits.words.leader ?? words.leadsDatabases(ledDatabases.map(({ short }) => short));
 }
 
+/** The circumstances that change the wording of a forecast. */
+export interface ForecastContext {
+  /** Whether the fault is part of a drill, which promotes a standby itself if no failover manager does. */
+  readonly isDrill?: boolean;
+  /** The short names of the databases that the preceding sentence has named. */
+  readonly namedDatabases?: readonly string[];
+}
+
 /**
  * Predicts what happens if these nodes stop responding, for the Break menu and the confirmations. The prediction is
  * based on *obstacles*: the reasons why clients could not write without these nodes.
- * @param isDrill whether the fault is part of a drill, which promotes a standby itself if no failover manager does
  * @returns sentences without a full stop, or none if nothing changes. The outcomes come first, and each names all
  *   databases that share it, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`. After them come the reasons that the
  *   outcomes do not convey
  */
-export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
+export function forecastNodeLoss(
+  view: LabView,
+  nodes: readonly string[],
+  { isDrill = false, namedDatabases = [] }: ForecastContext = {},
+): readonly string[] {
   const losesClientEntryPoint = view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name));
   if (losesClientEntryPoint) return [words.clientsCutOff];
+  const unknownState = describeUnknownState(view);
+  if (unknownState !== null) return [unknownState];
   const requirements = listWriteRequirements(view);
   const obstacles = listObstacles(requirements, nodes);
   const outcomes = view.databases.flatMap((database) => {
     const databaseObstacles = obstacles.filter((obstacle) => obstacle.database === database.id);
+    if (losesManagerQuorum(database, obstacles))
+      return [{ short: database.short, outcome: (count: number) => words.stopsTakingWrites(count, /* maybe */ false) }];
     const outcome = hasElections(database)
       ? predictQuorumOutcome(database, nodes, databaseObstacles)
       : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
   });
-  const outcomeSentences = describeOutcomes(outcomes);
+  const outcomeSentences = describeOutcomes(outcomes, (names, isFirst) => {
+    if (isFirst && names.length > 1 && names.join() === namedDatabases.join()) return words.sameDatabases;
+    return names.length > 2 && names.length === view.databases.length
+      ? words.allDatabases(names.length)
+      : formatList(names);
+  });
   const existingObstacles = listObstacles(requirements, /* lost nodes */ []);
   return [...outcomeSentences, ...describeFurtherReasons(obstacles, existingObstacles)];
 }
 
-/** {@link forecastNodeLoss} for one kind of fault, which matters if a failover manager fences the node. */
-export function forecastNodeFault(
-  view: LabView,
-  node: string,
-  action: DisruptiveAction,
-  isDrill: boolean,
-): readonly string[] {
-  const effect = predictFencingEffect(view, node, action);
-  return [...forecastNodeLoss(effect.view, [node], isDrill), ...effect.sentences];
-}
+/** Whether the failover manager of a database loses the quorum without which it stops the primary. */
+const losesManagerQuorum = ({ promotedBy, promotionNeeds }: DatabaseView, obstacles: readonly WriteObstacle[]) =>
+  promotedBy !== undefined &&
+  obstacles.some(
+    ({ cause, database = '', isUncertain }) =>
+      cause === 'no-quorum' && isUncertain !== true && promotionNeeds?.includes(database) !== false,
+  );
 
 /** Returns one sentence for each distinct outcome, with the short names of all databases that share it. */
 function describeOutcomes(
   outcomes: readonly { readonly short: string; readonly outcome: Outcome }[],
+  formatSubject: (names: readonly string[], isFirstSentence: boolean) => string,
 ): readonly string[] {
   // Outcomes are functions, so they are compared by their text for a single database, e.g. `keeps quorum (2 of 3)`.
   const getSingularText = ({ outcome }: { readonly outcome: Outcome }) => outcome(1);
-  return [...new Set(outcomes.map(getSingularText))].map((singularText) => {
+  return [...new Set(outcomes.map(getSingularText))].map((singularText, index) => {
     const group = outcomes.filter((one) => getSingularText(one) === singularText);
     const predicate = group[0]?.outcome(group.length) ?? singularText;
-    return `${formatList(group.map(({ short }) => short))} ${predicate}`;
+    return `${formatSubject(
+      group.map(({ short }) => short),
+      index === 0,
+    )} ${predicate}`;
   });
 }
 
@@ -173,7 +193,12 @@ function predictQuorumOutcome(
   // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.
   if (remainingVoterCount < neededVoters)
     return (databaseCount) =>
-      words.losesOnlyQuorum(databaseCount, remainingVoterCount, voters, database.traits.manager);
+      words.losesOnlyQuorum(
+        databaseCount,
+        remainingVoterCount,
+        voters,
+        database.traits.manager === database.short ? 'it' : database.traits.manager,
+      );
   return (databaseCount) => words.keepsQuorum(databaseCount, remainingVoterCount, voters, losesLeader(quorum, nodes));
 }
 
@@ -195,7 +220,8 @@ function predictReplicationOutcome(
     ({ cause }) => writeStoppingCauses.includes(cause) || (cause === 'outage' && database.outage === undefined),
   );
   const losesPrimary = leader !== null && nodes.includes(leader);
-  const readyStandbyCount = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
+  const readyStandbys = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node));
+  const readyStandbyCount = readyStandbys.length;
   // If the primary is lost and no standby is ready, the sentence about the lost primary below is more specific.
   if (blockingObstacles.length > 0 && (!losesPrimary || readyStandbyCount > 0))
     return (databaseCount) =>
@@ -206,8 +232,10 @@ function predictReplicationOutcome(
   if (!workingReplicas.some((node) => nodes.includes(node))) return null;
   const rolePhrases = getRolePhrases(database);
   if (!losesPrimary) return (databaseCount) => words.keepsPrimary(databaseCount, readyStandbyCount, rolePhrases);
+  // A failover manager promotes nothing with too few standbys to compare.
+  const canPromote = !obstacles.some(({ cause }) => cause === 'no-successor');
   const promoter = database.promotedBy ?? (isDrill ? words.theDrill : null);
-  return (databaseCount) => words.losesPrimary(databaseCount, promoter, readyStandbyCount, rolePhrases);
+  return (databaseCount) => words.losesPrimary(databaseCount, promoter, canPromote ? readyStandbys : [], rolePhrases);
 }
 
 /**
@@ -225,25 +253,12 @@ export function describeExistingOutage(view: LabView): string | null {
     : words.writesAlreadyFail(obstacle.why);
 }
 
-/** Describes which databases a node leads and what happens without it, for the confirmation of a fault. */
-export function describeNodeLoss(
-  view: LabView,
-  node: string,
-  isDrill = false,
-  action: DisruptiveAction = 'kill',
-): string {
-  const sentences = forecastNodeFault(view, node, action, isDrill).map((sentence) => `${sentence}.`);
-  const existingOutage = describeExistingOutage(view);
-  if (sentences.length === 0) return existingOutage ?? `${words.noDatabaseAffected}.`;
-  const ledDatabases = listDatabaseLeaders(view).filter((leader) => leader.node === node);
-  const ledQuorumNames = ledDatabases.filter(hasElections).map(({ short }) => short);
-  const primaryDatabase = ledDatabases.find((database) => !hasElections(database));
-  return [
-    ...(existingOutage === null ? [] : [existingOutage]),
-    ...(ledQuorumNames.length === 0 ? [] : [words.nodeLeads(node, ledQuorumNames)]),
-    ...(primaryDatabase === undefined ? [] : [words.nodeIsPrimary(node, getRolePhrases(primaryDatabase))]),
-    ...sentences,
-  ].join(' ');
+/** Says, without a full stop, that nothing can be forecast because a state is unknown. Null if all are known. */
+export function describeUnknownState(view: LabView): string | null {
+  const obstacle = listObstacles(listWriteRequirements(view), /* lost nodes */ []).find(
+    ({ cause }) => cause === 'unknown',
+  );
+  return obstacle === undefined ? null : words.noForecast(obstacle.why);
 }
 
 /**

@@ -19,6 +19,7 @@ import Zap from '@lucide/svelte/icons/zap';
 import type { LucideIcon } from '@lucide/svelte';
 import type { NodeView } from '../../../shared/model/node.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import type { NodeGroup } from '../../../shared/model/zones.ts';
 import { bringsNodeBack, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
 import { RemedyRunner } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
@@ -29,7 +30,7 @@ import { captureWords } from '../capture/words.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { listNodeActions, describeNodeAddition, isDisruptiveAction, describeMemberRemoval } from './forecast.ts';
-import { buildFaultConfirmation, formatNodeActionCommands } from './fault-confirmation.ts';
+import { buildFaultConfirmation, buildZoneKillConfirmation, formatNodeActionCommands } from './fault-confirmation.ts';
 
 const icons: Readonly<Record<NodeAction, LucideIcon>> = {
   stop: Square,
@@ -122,11 +123,26 @@ export class NodeTasks {
       });
       if (!(await this.shell.questions.confirm(question))) return;
     }
+    await this.#sendAction([node], action);
+  }
+
+  /** Kills the given nodes of a zone at the same time, after confirmation. */
+  async killZone(zone: NodeGroup): Promise<void> {
+    const view = this.lab.liveView;
+    if (view !== null && (await this.shell.questions.confirm(buildZoneKillConfirmation(view, zone))))
+      await this.#sendAction(zone.nodes, 'kill');
+  }
+
+  async #sendAction(nodes: readonly string[], action: NodeAction): Promise<void> {
     // Return to the live view, so that the user sees the effect.
     this.lab.pastViews.returnToLive();
-    this.#busyNodes.add(node);
-    await this.shell.awaitOrShowError(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
-    this.#busyNodes.delete(node);
+    await Promise.all(
+      nodes.map(async (node) => {
+        this.#busyNodes.add(node);
+        await this.shell.awaitOrShowError(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
+        this.#busyNodes.delete(node);
+      }),
+    );
   }
 
   /**

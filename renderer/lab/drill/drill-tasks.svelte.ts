@@ -165,6 +165,7 @@ export class DrillTasks {
     const question = buildFaultConfirmation(view, node, fault, {
       commandTemplates: this.lab.commandTemplates,
       isDrill: true,
+      database: this.database?.id,
     });
     const shouldRepair = false;
     if (await this.shell.questions.confirm(question)) await this.#startOrShowError(fault, node, shouldRepair);

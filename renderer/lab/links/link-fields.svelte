@@ -10,12 +10,11 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { buildLinkCallInput, formatLinkCommand } from './commands.ts';
-  import Entry from './entry.svelte';
   import { parseLinkForm, expandLinkDirections, createLinkForm, findLinkFormError } from './link-form.ts';
+  import LinkInputs from './link-inputs.svelte';
   import { getLinks } from './link-tasks.svelte.ts';
   import Preview from './preview.svelte';
   import Progress from './progress.svelte';
-  import ScopeFields from './scope-fields.svelte';
 
   /**
    * The form in the side panel that injects a fault into the link between two nodes: a cut, or delay, jitter, loss and
@@ -36,7 +35,7 @@
   const failure = new InlineFailure();
   const networks = $derived(lab.liveView === null ? [] : listSharedNetworks(lab.liveView, [from, to]));
   // The form is prefilled only once. The fault names its network by title, and the form by role.
-  const form = $state(
+  let form = $state(
     untrack(() =>
       createLinkForm(existingFault, networks.find(({ title }) => title === existingFault?.limitedToNetworks[0])?.role),
     ),
@@ -76,34 +75,7 @@
 </script>
 
 <form onsubmit={(event) => void submit(event)}>
-  <label class="across whole">
-    <input type="checkbox" bind:this={firstInput} bind:checked={form.isCut} />{words.cut}
-  </label>
-  {#if !form.isCut}
-    <Entry title={words.delayMs}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.emptyPlaceholder} bind:value={form.delayMs} />
-    </Entry>
-    <Entry title={words.jitterMs}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.emptyPlaceholder} bind:value={form.jitterMs} />
-    </Entry>
-    <Entry title={words.loss}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.emptyPlaceholder} bind:value={form.loss} />
-    </Entry>
-    <Entry title={words.rateKbit}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.noLimit} bind:value={form.rateKbit} />
-    </Entry>
-  {/if}
-  <Entry title={words.direction} wide>
-    <select bind:value={form.sender}>
-      <option value="">{words.bothDirections}</option>
-      <option value={from}>{words.oneWay(from, to)}</option>
-      <option value={to}>{words.oneWay(to, from)}</option>
-    </select>
-  </Entry>
-  <Entry title={words.port}>
-    <input inputmode="numeric" autocomplete="off" placeholder={words.allPorts} bind:value={form.port} />
-  </Entry>
-  <ScopeFields {networks} bind:network={form.network} bind:seconds={form.seconds} />
+  <LinkInputs {from} {to} {networks} bind:form bind:firstInput />
   <div class="across end">
     {#if validationError === null}<Preview
         command={formatLinkCommand(lab.name, request)}
@@ -130,18 +102,6 @@
   }
   .across {
     grid-column: 1 / -1;
-  }
-  .whole {
-    display: flex;
-    gap: 8px;
-    align-items: center;
-    cursor: pointer;
-  }
-  .whole input {
-    width: 16px;
-    height: 16px;
-    margin: 0;
-    accent-color: var(--accent);
   }
   .end {
     display: grid;

@@ -1,5 +1,6 @@
 import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
 import { linkOptionRanges, type LinkInput, type LinkState } from '../../../shared/model/link.ts';
+import type { NodeGroup } from '../../../shared/model/zones.ts';
 import { linkWords } from '../words/links.ts';
 
 const words = linkWords.links;
@@ -39,6 +40,8 @@ export interface LinkFaultRequest {
   readonly link: LinkInput;
   readonly isBothWays: boolean;
   readonly seconds: number | null;
+  /** Set if the ends of `link` are the names of these zones, and not of nodes. */
+  readonly zones?: readonly NodeGroup[];
 }
 
 /**
@@ -144,6 +147,9 @@ export const buildLinkHealRequest = (from: string, to: string): LinkFaultRequest
   seconds: null,
 });
 
-/** Expands a request into one link per affected direction. */
-export const expandLinkDirections = ({ link, isBothWays }: LinkFaultRequest): readonly LinkInput[] =>
-  isBothWays ? [link, { ...link, from: link.to, to: link.from }] : [link];
+/** Expands a request into one link for each affected direction between two nodes. */
+export function expandLinkDirections({ link, isBothWays, zones = [] }: LinkFaultRequest): readonly LinkInput[] {
+  const listNodes = (end: string) => zones.find(({ name }) => name === end)?.nodes ?? [end];
+  const links = listNodes(link.from).flatMap((from) => listNodes(link.to).map((to) => ({ ...link, from, to })));
+  return isBothWays ? links.flatMap((one) => [one, { ...one, from: one.to, to: one.from }]) : links;
+}

@@ -1,5 +1,6 @@
 import { createContext } from 'svelte';
 import type { Partition } from '../../../shared/model/link.ts';
+import type { NodeGroup } from '../../../shared/model/zones.ts';
 import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
@@ -20,6 +21,8 @@ const maxNodesForPairEntries = 12;
 export class LinkTasks {
   /** The initial partition of the partition dialog, or null while it is closed. */
   dialogPartition = $state.raw<Partition | null>(null);
+  /** The two zones whose links are being edited in a dialog, or null while it is closed. */
+  dialogZones = $state.raw<readonly [NodeGroup, NodeGroup] | null>(null);
   /** Whether the selected link's form should take the focus. */
   shouldFocusForm = $state(false);
   #activeChange = $state.raw<AbortController | null>(null);
@@ -99,6 +102,12 @@ export class LinkTasks {
   openPartitionDialog(partition: Partition): void {
     this.lab.pastViews.returnToLive();
     this.dialogPartition = partition;
+  }
+
+  /** Opens the dialog for all links between two zones. */
+  editZoneLinks(from: NodeGroup, to: NodeGroup): void {
+    this.lab.pastViews.returnToLive();
+    this.dialogZones = [from, to];
   }
 
   /** Selects a link, and focuses its form in the side panel. */

@@ -22,18 +22,19 @@
   import Progress from './progress.svelte';
   import ScopeFields from './scope-fields.svelte';
   import SidePicker from './side-picker.svelte';
+  import { renumberSides } from './sides.ts';
 
   /**
    * The dialog that partitions a lab's network. The user chooses a shape, and sees a forecast and the commands before
    * applying the partition.
-   * With the shape `groups`, the user assigns each node to a numbered side. The shapes `isolate`, `bridge` and
+   * With the shape `groups`, the user assigns each node or zone to a side. The shapes `isolate`, `bridge` and
    * `one-way` are built around one chosen node, and `ring` needs no further input.
    */
   interface Props {
     view: LabView;
     /**
      * The partition with which the dialog opens. With the shape `groups`, only its first group counts: all other
-     * members go on the second side.
+     * members go on the other side.
      */
     initialPartition: Partition;
   }
@@ -52,9 +53,9 @@
     const node = presetNode ?? listDatabaseLeaders(view)[0]?.node ?? members[0] ?? '';
     const [presetGroup = []] = initialPartition.shape === 'groups' ? initialPartition.groups : [];
     const firstGroup = presetGroup.length > 0 ? presetGroup : [node];
-    // The nodes of the first group are on side 0, and all other members on side 1.
+    const names = view.nodes.map(({ name }) => name);
     const sides = [...members, ...firstGroup].map((name) => [name, firstGroup.includes(name) ? 0 : 1] as const);
-    return { shape: initialPartition.shape, node, sides: Object.fromEntries<number | undefined>(sides) };
+    return { shape: initialPartition.shape, node, sides: renumberSides(names, Object.fromEntries(sides)) };
   });
   let shape = $state(initialForm.shape);
   let node = $state(initialForm.node);

@@ -5,7 +5,8 @@
   import { getQuorum } from '../../../shared/verdict/quorum.ts';
   import Choice from '../../parts/choice.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
-  import { describeNodeLoss, describeLeadership } from '../breaking/forecast.ts';
+  import { describeFault } from '../breaking/fault-forecast.ts';
+  import { describeLeadership } from '../breaking/forecast.ts';
   import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -94,7 +95,11 @@
         </ol>
       </dd>
       <dt>{testWords.forecast}</dt>
-      <dd><Unbroken text={describeNodeLoss(view, targetNode, /* isDrill */ true)} /></dd>
+      <dd>
+        <Unbroken
+          text={describeFault(view, { kind: fault, nodes: [targetNode], isDrill: true, database: database?.id })}
+        />
+      </dd>
       <dt>{testWords.afterwardsHeading}</dt>
       <dd><label><input type="checkbox" bind:checked={shouldRepair} />{words.repairCheckbox(targetNode)}</label></dd>
       <dt>{testWords.dataHeading}</dt>

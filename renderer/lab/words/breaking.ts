@@ -1,13 +1,15 @@
 import type { RolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
+import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { formatCountWithNoun } from '../../lib/format.ts';
+import { capitaliseFirstLetter, formatCountWithNoun } from '../../lib/format.ts';
 import type { DisruptiveAction } from '../breaking/disruptive-action.ts';
 
 /** Chooses the form of a verb for the number of databases in its subject. */
 const conjugate = (databaseCount: number, singular: string, plural: string) =>
   databaseCount === 1 ? singular : plural;
 const isOrAre = (count: number) => (count === 1 ? 'is' : 'are');
+const quantifyAll = (count: number) => (count === 2 ? 'both' : `all ${count === 3 ? 'three' : String(count)}`);
 const describeTakeover = (standbyCount: number, phrases: RolePhrases) =>
   `${standbyCount === 0 ? `no ${phrases.backupNoun}` : phrases.formatBackupCount(standbyCount)} can take over`;
 
@@ -66,11 +68,72 @@ export const breakWords = {
         stall: 'Each sync of the servers takes 3 s longer',
         full: 'No file of the servers can grow. Your own disk is not filled',
         errors: 'Each sync of the servers fails with an I/O error',
-        wipe: 'The data of the servers is erased, and the node restarts. Refused if no other node has it',
+        wipe: 'The data of the servers is erased, and the node restarts',
       },
     },
     chosenNodeLabel: (node: string) => `Node to break: ${node}`,
+    zone: {
+      heading: 'Zone',
+      label: (zone: string) => `zone ${zone}`,
+      chosenLabel: (zone: string) => `Zone to break: ${zone}`,
+      nodesLabel: 'Nodes',
+      killExplanation: (nodes: readonly string[]) => `SIGKILL for ${formatNodeList(nodes)}: no clean shutdown`,
+      isolateExplanation:
+        'The nodes of the zone still reach each other, but their packets to the other members are lost',
+      link: 'Slow or lossy links to',
+      linkExplanation: 'Degrades or cuts all links between this zone and another one. The next step has its forecast',
+    },
+    /** What sets a fault apart from a kill. It follows the short forecast. */
+    notes: {
+      pause: 'its clients hang',
+      cut: 'it keeps running',
+      power: 'unsynced data is lost',
+      process: 'the node stays up',
+      fencing: 'fencing follows',
+      stop: 'it shuts down cleanly',
+    },
+    reactions: {
+      handsOver: (node: string) => `${node} gives up its role as it stops, so no timeout has to expire`,
+      electionStarts: (seconds: string, timeoutName = 'election timeout') =>
+        `The election starts when the ${timeoutName} of ${seconds}\u00a0s has expired`,
+      failoverStarts: (manager: string, seconds: string, timeoutName = 'timeout') =>
+        `The failover starts when ${manager}'s ${timeoutName} of ${seconds}\u00a0s has expired`,
+      losesUnreplicatedWrites: (phrases: RolePhrases) =>
+        `Writes that have not reached the new ${phrases.activeNoun} are lost`,
+      keepsAcknowledgedWrites: 'Replication is synchronous, so no acknowledged write is lost',
+      restartsInPlace: (database: string, node: string) =>
+        `${database} accepts no writes until its server on ${node} has restarted, which normally happens before a failover`,
+      restartsOrFailsOver: (database: string, manager: string, phrases: RolePhrases) =>
+        `${database} accepts no writes until its server has restarted, or ${manager} has promoted a ${phrases.backupNoun}`,
+      refusesWipe: 'Quorate refuses this wipe',
+      /** @param databases empty if this holds for all of them */
+      mustBeReplaced: (node: string, databases: readonly string[]) =>
+        `Without its data, ${node} cannot rejoin ${databases.length === 0 ? 'the cluster' : formatList(databases)} by itself, and must be replaced`,
+      leavesStaleVote: (node: string, databases: readonly string[]) =>
+        `${node} returns as a new server of ${formatList(databases)}. The vote of its old server counts until you remove it`,
+      resyncs: (node: string) => `After its restart, ${node} copies all data again`,
+    },
     outlook: {
+      handsOver: 'Hands over at once',
+      /** @param database is given if it is the only one of several that is affected */
+      withoutWrites: (seconds: string, database?: string) =>
+        `${database === undefined ? 'About' : `${database}: about`} ${seconds}\u00a0s without writes`,
+      failsOverAfter: (seconds: string) => `Failover starts after about ${seconds}\u00a0s`,
+      failsOverAtOnce: 'Fails over without a timeout',
+      commitsPause: 'Commits wait, then go on',
+      restartsInPlace: 'Restarts, normally without a failover',
+      restartsOrFailsOver: 'Restart or failover, then writes go on',
+      needsRestart: 'No writes until the server runs again',
+      needsPromotionByDrill: 'No writes until the drill promotes',
+      wipeRefused: 'Refused, because writes could be lost',
+      mustBeReplaced: 'Must be replaced',
+      leavesStaleVote: 'Returns as a new server, and leaves a stale vote',
+      resyncs: 'Copies all data again',
+      restartsEmpty: 'Restarts without its data',
+      ownCommitsWait: 'Its commits wait, so none is lost',
+      splitBrain: 'Both sides write: split brain',
+      onlyZoneWrites: (zone: string) => `Only clients in ${zone} can write`,
+      zoneCannotWrite: (zone: string) => `Clients in ${zone} cannot write`,
       unknown: 'Not known now',
       already: 'Writes already fail',
       writesContinue: 'Writes go on',
@@ -166,13 +229,14 @@ export const breakWords = {
     losesPrimary: (
       databaseCount: number,
       failoverManager: string | null,
-      standbyCount: number,
+      standbys: readonly string[],
       phrases: RolePhrases,
     ) => {
+      const standbyCount = standbys.length;
       if (standbyCount === 0)
         return `${conjugate(databaseCount, 'loses its', 'lose their')} ${phrases.activeNoun}, and ${describeTakeover(0, phrases)}`;
       const candidates =
-        standbyCount === 1 ? `the ${phrases.backupNoun}` : `one of the ${phrases.formatBackupCount(standbyCount)}`;
+        standbyCount === 1 ? formatList(standbys) : `one of the ${phrases.formatBackupCount(standbyCount)}`;
       return `${conjugate(databaseCount, 'accepts', 'accept')} no writes until ${failoverManager === null ? 'you promote' : `${failoverManager} promotes`} ${candidates}`;
     },
     theDrill: 'the drill',
@@ -180,6 +244,11 @@ export const breakWords = {
     writesAlreadyFail: (why: string) => `Writes already fail: ${why}.`,
     clientsCutOff: 'Clients can no longer reach the databases',
     nodeLeads: (node: string, databases: readonly string[]) => `${node} leads ${formatList(databases)}.`,
+    nodeIsLeader: (node: string) => `${node} is the leader.`,
+    nodeLeadsAll: (node: string, databaseCount: number) => `${node} leads ${quantifyAll(databaseCount)} databases.`,
+    allDatabases: (databaseCount: number) => capitaliseFirstLetter(`${quantifyAll(databaseCount)} databases`),
+    sameDatabases: 'They',
+    noForecast: (why: string) => `${why}, so there is no forecast`,
     nodeIsPrimary: (node: string, phrases: RolePhrases) => `${node} is ${phrases.thePrimary}.`,
     voteNotCounted: 'No database counts its vote.',
     noResponseYet: (databases: readonly string[]) => `No response yet from ${formatList(databases)}.`,

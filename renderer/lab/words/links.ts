@@ -78,6 +78,12 @@ export const linkWords = {
       duration: (seconds: number) => formatRemaining(seconds * 1000),
     },
 
+    zones: {
+      title: (from: string, to: string) => `Links between ${from} and ${to}`,
+      introduction: 'The fault applies between each node of one zone and each node of the other.',
+      applyButton: (isCut: boolean) => (isCut ? 'Cut the links' : 'Degrade the links'),
+    },
+
     partition: {
       menuItem: 'Partition…',
       isolate: (node: string) => `Isolate ${node}…`,
@@ -101,7 +107,8 @@ export const linkWords = {
       } satisfies Record<Partition['shape'], string>,
       node: 'Node',
       sideOf: (node: string) => `Side of ${node}`,
-      sidesHelp: 'Nodes with the same number are on one side.',
+      sidesHelp: 'As on the canvas, side A is the one with the first node.',
+      singleNodes: 'Single nodes',
       allSides: 'all',
       needsTwoSides: 'Put at least one node on another side.',
       forecast: 'Forecast',

@@ -5,7 +5,14 @@ import { raftRoleNames, type Replication } from '../../../shared/model/replicati
 
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
-  traits: { decides: 'majority', label: 'ovsdb raft', words: raftRoleNames, listsVoters: true, electionSpread: 1000 },
+  traits: {
+    decides: 'majority',
+    label: 'ovsdb raft',
+    words: raftRoleNames,
+    listsVoters: true,
+    electionSpread: 1000,
+    forecast: { timeoutName: 'election timer', handsOverOnStop: true, afterWipe: 'replace' },
+  },
 };
 
 export const ovsdbSync: Replication = {
@@ -38,6 +45,7 @@ export const dqlite: Replication = {
     words: { ...raftRoleNames, id: 'Raft ID' },
     assignsVotes: true,
     forwardsWrites: true,
+    forecast: { handsOverOnStop: true, afterWipe: 'replace' },
   },
 };
 
@@ -55,6 +63,7 @@ export const streaming: Replication = {
       id: 'Server ID',
     },
     lagSource: 'as reported by the primary',
+    forecast: { afterWipe: 'replace' },
   },
 };
 

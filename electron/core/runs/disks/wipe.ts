@@ -1,12 +1,8 @@
-import { hasElections } from '../../../../shared/model/replication.ts';
-import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
-import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { listWipeLosses } from '../../../../shared/verdict/wipe-forecast.ts';
 import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { DiskSpec } from '../../recipes/disk.ts';
 import { requireConsentForLosses } from '../../recipes/guard/accept.ts';
-import type { DataLoss } from '../../recipes/guard/replica-comparer.ts';
 import { buildGuardSteps } from '../../recipes/guard/guard.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
@@ -59,32 +55,5 @@ export function buildWipeSteps(
     }),
     ...buildNodeSteps('kill', 'Kill'),
     ...buildNodeSteps('start', 'Start'),
-  ];
-}
-
-/**
- * Lists what a database would lose if these nodes were wiped: the primary's latest writes, or a majority of its
- * replicas. Unlike a removal, a wipe performs no switchover, and the cluster continues to count the node as a member.
- */
-export function listWipeLosses(database: DatabaseView, nodes: readonly string[]): readonly DataLoss[] {
-  const { short: databaseName, withoutQuorum } = database;
-  const { members, voting: workingVoters, leaders, needed: quorumSize } = getQuorum(database);
-  if (!hasElections(database))
-    return leaders
-      .filter((node) => nodes.includes(node))
-      .map((node) => ({
-        description: `${node} is ${getRolePhrases(database).thePrimary} of ${databaseName}, so its last writes are on no other node, and the others may copy it when it is empty`,
-        advice: `Wipe a ${getRolePhrases(database).backupNoun} instead.`,
-      }));
-  const intactVoterCount = workingVoters.filter((node) => !nodes.includes(node)).length;
-  // Clients can write even while such a database has no quorum, so it holds none of their writes.
-  const onlyCoordinatesFailover = withoutQuorum !== undefined;
-  const wipesMember = members.some((node) => nodes.includes(node));
-  if (onlyCoordinatesFailover || intactVoterCount >= quorumSize || !wipesMember) return [];
-  return [
-    {
-      description: `Fewer than a majority of ${databaseName} would keep their copy: ${intactVoterCount} of ${members.length}`,
-      advice: 'Repair or add a member first.',
-    },
   ];
 }

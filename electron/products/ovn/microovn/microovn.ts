@@ -41,13 +41,18 @@ import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { microovnSolutions } from '../solutions/microovn.ts';
 
+/** Unlike plain OVN, MicroOVN creates a database file that is missing. */
+const ovnTraits = { ...ovsdbRaft.traits, forecast: { ...ovsdbRaft.traits.forecast, afterWipe: 'new-server' } } as const;
+const northboundDatabase = { ...northbound, traits: ovnTraits };
+const southboundDatabase = { ...southbound, traits: ovnTraits };
+
 /** MicroOVN's own database, which lists the members. MicroOVN decides which of them vote (`assignsVotes`). */
 const clusterDatabase = {
   id: 'cluster',
   title: 'MicroOVN cluster',
   short: 'Cluster',
   ...ovsdbRaft,
-  traits: { ...ovsdbRaft.traits, assignsVotes: true },
+  traits: { ...ovsdbRaft.traits, assignsVotes: true, forecast: { ...ovsdbRaft.traits.forecast, afterWipe: 'resync' } },
   ports: { peers: 6645 },
 } as const;
 
@@ -64,7 +69,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
   recreated: "The `microovn` command is Quorate's re-creation. OVN is real.",
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
-  databases: [clusterDatabase, northbound, southbound],
+  databases: [clusterDatabase, northboundDatabase, southboundDatabase],
   warnings: {
     ...raftWarnings,
     ...chassisWarnings,
@@ -160,13 +165,13 @@ const sources: OvnSources = {
       freeSpacePath: `${microovnCommonFolder}/state`,
     },
     {
-      ...northbound,
+      ...northboundDatabase,
       name: 'OVN_Northbound',
       ...northboundServerPaths,
       freeSpacePath: `${microovnCommonFolder}/data/central/db/ovnnb_db.db`,
     },
     {
-      ...southbound,
+      ...southboundDatabase,
       name: 'OVN_Southbound',
       ...buildServerPaths('ovn/ovnsb_db', 'ovn-ovsdb-server-sb'),
       freeSpacePath: `${microovnCommonFolder}/data/central/db/ovnsb_db.db`,
