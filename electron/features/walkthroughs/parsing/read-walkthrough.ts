@@ -133,6 +133,7 @@ function createContextFactory(
   let recipe = frontMatter?.recipe ?? null;
   const nodeVariables = Object.keys(frontMatter?.nodeVariablePaths ?? {}).map((name) => `$${name}`);
   const nodes = [...listNumberedNodeNames(frontMatter?.needs.nodes ?? 0), ...nodeVariables];
+  const zones = new Set(listRequestedZones(frontMatter?.needs ?? {}));
   const savedOutputNames = new Set<string>();
   const assignedShellVariables = new Set<string>();
   const removedNodes = new Set<string>();
@@ -142,7 +143,7 @@ function createContextFactory(
     return {
       ...shared,
       nodes,
-      zones: new Set(listRequestedZones(frontMatter?.needs ?? {})),
+      zones,
       savedVariables: savedOutputNames,
       assignedShellVariables,
       removedNodes,

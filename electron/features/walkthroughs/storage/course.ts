@@ -18,7 +18,7 @@ export const walkthroughCourse: readonly { readonly title: string; readonly name
     title: 'PostgreSQL: replicate and fail over',
     names: ['postgres-failover', 'split-brain', 'shared-database', 'patroni-without-etcd'],
   },
-  { title: 'etcd and Valkey: know their traps', names: ['etcd-traps', 'sentinel-lost-writes'] },
+  { title: 'etcd and Valkey: know their traps', names: ['etcd-traps', 'data-centres', 'sentinel-lost-writes'] },
   { title: 'Operations: upgrade and recover', names: ['upgrade-ovn', 'lost-quorum', 'fsync'] },
 ];
 

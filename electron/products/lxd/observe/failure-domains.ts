@@ -4,9 +4,7 @@ import { advisePlacement } from '../../../../shared/verdict/placement.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { ClusterMember } from './cluster-members.ts';
-
-/** The failure domain of members that were not assigned one. They do not necessarily fail together. */
-const defaultDomain = 'default';
+import { noZone, toZoneField } from '../../../../shared/model/zone-layout.ts';
 
 export interface FailureDomainFacts {
   readonly lab: string;
@@ -29,8 +27,7 @@ export function buildFailureDomainWarnings({
 }: FailureDomainFacts): readonly Warning[] {
   const nodes = (members ?? []).flatMap(({ address, failureDomain }) => {
     const name = findNodeByAddress(address);
-    const hasZone = failureDomain !== '' && failureDomain !== defaultDomain;
-    return name === null ? [] : [{ name, state: 'running' as const, ...(hasZone && { zone: failureDomain }) }];
+    return name === null ? [] : [{ name, state: 'running' as const, ...toZoneField(failureDomain || noZone) }];
   });
   const placement = advisePlacement({ state: 'complete', nodes, databases: [database] });
   // Whoever puts all members into one domain does not expect to survive its loss.
