@@ -36,6 +36,7 @@ test('a lab file fills in the form, and everything else has its default', () => 
   expect(createDeployForm({ name: 'a', nodes: 5, memoryMiB: 512, settings: {} }, [timer], 3)).toEqual({
     name: 'a',
     engineTarget: '',
+    zones: '',
     vm: false,
     nodes: '5',
     memoryMiB: '512',

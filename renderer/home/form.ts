@@ -2,7 +2,7 @@ import type { WireError } from '../../shared/errors.ts';
 import { openNetworkKey, opensNetwork } from '../../shared/model/open-network.ts';
 import {
   offersContainersAndVms,
-  type LabRequest,
+  type DraftRequest,
   type Parameter,
   type RequestInput,
 } from '../../shared/model/request.ts';
@@ -15,6 +15,7 @@ import {
   type ParameterValues,
 } from '../lib/parameters.ts';
 import { words } from '../lib/words.ts';
+import { formatZones } from '../../shared/model/zone-layout.ts';
 
 /**
  * The values of the deploy options dialog. They are kept as text, so that an error can be shown beside what was typed.
@@ -25,13 +26,15 @@ export interface DeployForm {
   engineTarget: string;
   vm: boolean;
   nodes: string;
+  /** In the syntax of `--zones`. */
+  zones: string;
   memoryMiB: string;
   settings: ParameterValues;
 }
 
 /** The validation errors of the deploy form. */
 export interface DeployFormErrors {
-  /** The errors by field: `name`, `on`, `vm`, `nodes`, `memoryMiB`, or the key of a parameter. */
+  /** The errors by field: `name`, `on`, `vm`, `nodes`, `zones`, `memoryMiB`, or the key of a parameter. */
   readonly byField: ReadonlyMap<string, WireError>;
   /** Errors that belong to no field of the form. */
   readonly generalErrors: readonly WireError[];
@@ -44,6 +47,7 @@ export function createEmptyDeployForm(parameters: readonly Parameter[], defaultN
     engineTarget: '',
     vm: false,
     nodes: String(defaultNodes),
+    zones: '',
     memoryMiB: '',
     settings: getParameterDefaults(parameters),
   };
@@ -54,7 +58,7 @@ export function createEmptyDeployForm(parameters: readonly Parameter[], defaultN
  * stays closed, because only the user may open it.
  */
 export function createDeployForm(
-  request: Partial<LabRequest>,
+  request: DraftRequest,
   parameters: readonly Parameter[],
   defaultNodes: number,
 ): DeployForm {
@@ -63,7 +67,8 @@ export function createDeployForm(
     name: request.name ?? form.name,
     engineTarget: request.on ?? form.engineTarget,
     vm: request.vm ?? form.vm,
-    nodes: String(request.nodes ?? form.nodes),
+    nodes: String(request.nodes ?? (request.zonesText === undefined ? form.nodes : '')),
+    zones: request.zonesText ?? formatZones(request.zones ?? []),
     memoryMiB: request.memoryMiB === undefined ? form.memoryMiB : String(request.memoryMiB),
     settings: { ...form.settings, ...request.settings, ...(opensNetwork(request) && { [openNetworkKey]: false }) },
   };
@@ -79,6 +84,7 @@ export function toDeployRequestInput(recipe: string, form: DeployForm, parameter
     // `vm` only applies to an engine target that offers both containers and virtual machines.
     ...(form.vm && offersContainersAndVms(form.engineTarget) ? { vm: true } : {}),
     ...(form.nodes.trim() === '' ? {} : { nodes: form.nodes.trim() }),
+    ...(form.zones.trim() === '' ? {} : { zones: form.zones.trim() }),
     ...(form.memoryMiB.trim() === '' ? {} : { memoryMiB: form.memoryMiB.trim() }),
     ...(Object.keys(settings).length === 0 ? {} : { settings }),
   };
@@ -88,7 +94,7 @@ export function toDeployRequestInput(recipe: string, form: DeployForm, parameter
 export function groupDeployFormErrors(error: WireError | null, parameters: readonly Parameter[]): DeployFormErrors {
   const byField = new Map<string, WireError>();
   const others: WireError[] = [];
-  const fieldKeys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
+  const fieldKeys = ['name', 'on', 'vm', 'nodes', 'zones', 'memoryMiB', ...parameters.map(({ key }) => key)];
   const allErrors = error === null ? [] : [error, ...(error.others ?? [])];
   for (const fieldError of allErrors) {
     const { at: positionInField } = fieldError;

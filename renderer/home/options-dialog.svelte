@@ -7,6 +7,7 @@
     memoryLimits,
     getNodeLimits,
     offersContainersAndVms,
+    type DraftRequest,
     type LabRequest,
     type Parameter,
   } from '../../shared/model/request.ts';
@@ -22,15 +23,17 @@
   import RichText from '../parts/rich-text.svelte';
   import { groupDeployFormErrors, createDeployForm, toDeployRequestInput } from './form.ts';
   import EngineTargetFields from './engine-target-fields.svelte';
+  import { listZones } from '../../shared/model/zones.ts';
+  import { toZoneField } from '../../shared/model/zone-layout.ts';
 
   /**
-   * The dialog that deploys a recipe with options: name, engine, nodes, memory and the recipe's settings. The backend
-   * validates the form as the user types.
+   * The dialog that deploys a recipe with options: name, engine, nodes, zones, memory and the recipe's settings. The
+   * backend validates the form as the user types.
    */
   interface Props {
     recipe: RecipeCard;
     /** The values with which the form starts. They come from a lab file, a URL or another lab. */
-    asked?: Partial<LabRequest>;
+    asked?: DraftRequest;
     /** A text under the title, e.g. from which file the form was filled in. */
     lead?: string;
     onClose: () => void;
@@ -68,7 +71,18 @@
     unit: '',
     ...getNodeLimits(recipe),
     help: words.options.nodesHelp(getNodeLimits(recipe).min, getNodeLimits(recipe).max),
-    default: recipe.defaultNodes,
+    default: validRequest?.zones?.length ?? recipe.defaultNodes,
+  });
+  const plannedZones = $derived(
+    listZones((validRequest?.zones ?? []).map((zone, index) => ({ name: `node-${index + 1}`, ...toZoneField(zone) }))),
+  );
+  const zonesParameter = $derived<Parameter>({
+    key: 'zones',
+    type: 'text',
+    title: words.zones.title,
+    help: plannedZones.length === 0 ? words.zones.help : words.zones.placement(plannedZones),
+    default: '',
+    max: 2000,
   });
   /**
    * The default memory, as the backend chose it when the field was last empty. Settings and virtual machines can need
@@ -139,6 +153,12 @@
     );
     return () => (isCurrent = false);
   });
+
+  /** Changes the zones, and empties the number of nodes, which then follows from them. */
+  function setZones(text: string): void {
+    form.zones = text;
+    form.nodes = '';
+  }
 
   function focusFirstError(): void {
     const field = formElement?.querySelector<HTMLElement>('[aria-invalid="true"]');
@@ -230,6 +250,12 @@
         value={form.nodes}
         {...getFieldError('nodes')}
         onValue={(value) => (form.nodes = String(value))}
+      />
+      <ParameterField
+        parameter={zonesParameter}
+        value={form.zones}
+        {...getFieldError('zones')}
+        onValue={(value) => setZones(String(value))}
       />
       <ParameterField
         parameter={memoryParameter}

@@ -19,9 +19,10 @@ export function buildRedeployRequest(
     ...request.settings,
     ...Object.fromEntries(settingsFromDocuments),
   }).filter(([key]) => parameterKeys.has(key));
-  const { nodes, memoryMiB, on: engineTarget, vm: usesVirtualMachines } = request;
+  const { nodes, zones, memoryMiB, on: engineTarget, vm: usesVirtualMachines } = request;
   return {
     nodes,
+    ...(zones && { zones }),
     memoryMiB,
     settings: Object.fromEntries(supportedSettings),
     ...(engineTarget === undefined ? {} : { on: engineTarget }),

@@ -11,6 +11,7 @@ import { recipeWords } from './words/recipes.ts';
 import { runWords } from './words/run.ts';
 import { snapshotWords } from './words/snapshots.ts';
 import { walkthroughWords } from './words/walkthrough.ts';
+import { zoneWords } from './words/zones.ts';
 
 /**
  * All texts of the user interface, except those that the products print. A sentence that contains a value is a
@@ -64,4 +65,5 @@ export const words = {
   ...accessWords,
   ...walkthroughWords,
   ...challengeWords,
+  ...zoneWords,
 } as const;

@@ -16,7 +16,7 @@ export interface PlannedPartition {
   readonly links: readonly LinkInput[];
 }
 
-/** Lists the nodes, roles and zones that a partition mentions. If it needs a node and names none, that is the leader. */
+/** Lists the nodes, roles and zones in a partition. If it needs a node and names none, that is the leader. */
 export function listNodeReferences(partition: Partition): readonly string[] {
   if (partition.shape === 'ring') return [];
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];

@@ -18,7 +18,7 @@ import { listDirectionsBetween } from '../../../shared/links/directions.ts';
 
 export type { LinkCommandOptions, PartitionOptions };
 
-/** Runs `quorate link`: injects a fault into the links between two nodes or zones, or heals them if no fault is given. */
+/** Runs `quorate link`: breaks the links between two nodes or zones, or heals them if no fault is given. */
 export async function runLinkCommand(
   cli: CliContext,
   { lab, ...ends }: { readonly lab: string; readonly from: string; readonly to: string },

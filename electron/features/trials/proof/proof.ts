@@ -158,7 +158,7 @@ class ProofRun implements TrialConductor {
   }
 
   /**
-   * Runs the kill trial of a node or zone, and brings the lab back. It restores the snapshot after a persistent change, if
+   * Runs one kill trial, and brings the lab back. It restores the snapshot after a persistent change, if
    * restarting the node does not help, or if the test rows cannot be removed.
    */
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
