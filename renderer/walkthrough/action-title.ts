@@ -26,7 +26,7 @@ export function describeWalkthroughAction(action: LabAction, titles: ActionTitle
         action.node === null ? actionWords.allNodes : formatNodeOrRole(action.node),
       );
     case 'add-member':
-      return actionWords.addMember;
+      return action.zone === undefined ? actionWords.addMember : words.zones.addTitle(action.zone);
     case 'remove-member':
       return actionWords.removeMember(formatNodeOrRole(action.node), action.force);
     case 'replace-member':

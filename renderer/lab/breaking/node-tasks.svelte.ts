@@ -151,7 +151,7 @@ export class NodeTasks {
    */
   async askToAddMember(): Promise<void> {
     const { name, liveView } = this.lab;
-    if (liveView === null) return;
+    if (liveView === null || this.#askForZone()) return;
     const question = {
       title: words.addQuestion(name),
       lead: describeNodeAddition(liveView),
@@ -161,8 +161,17 @@ export class NodeTasks {
     if (await this.shell.questions.confirm(question)) await this.addMember();
   }
 
+  /** Opens the dialog that adds a node to a zone. Returns false if the lab has no zones. */
+  #askForZone(): boolean {
+    const { name: lab, liveView: view } = this.lab;
+    if (view === null || view.nodes.every(({ zone }) => zone === undefined)) return false;
+    this.shell.labDialogs.open({ kind: 'add-node', lab, view, forecast: describeNodeAddition(view) });
+    return true;
+  }
+
   /** Adds a member. If that would run commands of a recipe that the user has not approved, it asks for approval. */
   async addMember(): Promise<void> {
+    if (this.#askForZone()) return;
     const startedRun = await this.shell.awaitOrShowError(
       this.shell.callWithRecipeApproval('member.add', { lab: this.lab.name }),
     );
