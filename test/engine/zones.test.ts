@@ -145,7 +145,7 @@ describe.each([
 describe('an upgrade', () => {
   useLab('lxd', '--zones', 'east=1');
 
-  test('gives the new container the present zone of its node', long, async () => {
+  test('keeps a zone that has changed since the deploy', long, async () => {
     await succeed('do', lab, 'failure-domain', 'node-1', '--set', 'domain=west');
     await succeed('do', lab, 'upgrade', 'node-1', '--yes');
     await succeed('kill', lab);
