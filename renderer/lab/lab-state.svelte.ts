@@ -1,15 +1,17 @@
 import { createContext } from 'svelte';
 import type { WireError } from '../../shared/errors.ts';
 import { buildLinkOverview, type LinkOverview } from '../../shared/links/overview.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeCommandTemplates } from '../../shared/node-command-templates.ts';
 import type { LabRecipe, RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
+import { findForecastDatabase } from '../../shared/verdict/side-forecast.ts';
 import { secondsClock, tenthsClock } from '../lib/clock.svelte.ts';
 import { buildNodeCards, noCards, type NodeCardModel } from './canvas/card.ts';
-import { getDefaultLayers, type CanvasLayer } from './canvas/layers.ts';
+import { defaultLayers, type CanvasLayer } from './canvas/layers.ts';
 import { listReplicationLinks, type ReplicationLink } from './canvas/replication/links.ts';
 import { PastViewState } from './past.svelte.ts';
 import { shareUnchangedParts } from './structural-sharing.ts';
@@ -65,6 +67,12 @@ export class LabState {
   #subscriptionEnd = $state.raw<{ readonly error: WireError | null } | null>(null);
   #selectedNodes = $state.raw<readonly string[]>([]);
   #selectedDatabase = $state.raw<string | null>(null);
+  /** The database that was last selected or chosen above the canvas. It stays drawn when the side panel closes. */
+  #chosenDatabaseId = $state.raw<string | null>(null);
+  readonly #drawnDatabase = $derived.by(() => {
+    if (this.view === null || this.view.concealed === true) return undefined;
+    return this.view.databases.find(({ id }) => id === this.#chosenDatabaseId) ?? this.writtenDatabase;
+  });
   #selectedLink = $state.raw<string | null>(null);
   #selectedObject = $state.raw<string | null>(null);
   #selectedEntity = $state.raw<string | null>(null);
@@ -72,7 +80,7 @@ export class LabState {
   #canvasMode = $state.raw<CanvasMode>('cluster');
   /** The canvas layers that the user has turned on or off, overriding the defaults. */
   #layerOverrides = $state.raw<Partial<Record<CanvasLayer, boolean>>>({});
-  readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#liveView), ...this.#layerOverrides }));
+  readonly #shownLayers = $derived.by(() => ({ ...defaultLayers, ...this.#layerOverrides }));
   #sizes = $state.raw<LayoutSizes>({
     side: null,
     steps: null,
@@ -191,6 +199,19 @@ export class LabState {
   get replicationLinks(): readonly ReplicationLink[] {
     return this.#replicationLinks;
   }
+  /** The database that test clients write to, or else the lab's main one. */
+  get writtenDatabase(): DatabaseView | undefined {
+    return this.view === null ? undefined : findForecastDatabase(this.view, this.recipe?.drills?.database);
+  }
+  /** The database whose replication the canvas draws. Undefined if the lab has none, or a challenge conceals it. */
+  get drawnDatabase(): DatabaseView | undefined {
+    return this.#drawnDatabase;
+  }
+  /** Draws a database on the canvas. The side panel follows if it shows a database, but does not open. */
+  drawDatabase(id: string): void {
+    this.#chosenDatabaseId = id;
+    if (this.#selectedDatabase !== null) this.#selectedDatabase = id;
+  }
   /** The faulty links and the partition in the displayed view. */
   get faults(): LinkOverview {
     return this.#shownFaults;
@@ -292,6 +313,7 @@ export class LabState {
    */
   selectDatabase(id: string | null, node: string | null = null): void {
     this.#selectedDatabase = id;
+    if (id !== null) this.#chosenDatabaseId = id;
     this.selectNodes(node === null ? [] : [node]);
   }
   /** Selects two nodes, and so shows the link between them. */

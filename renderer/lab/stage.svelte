@@ -59,6 +59,15 @@
     padding-top: 32px;
     background: var(--sunken);
   }
+  /* Other notices take the place of the texts above the nodes, so that no node moves. */
+  main:has(.notices :global(:is(p, button))):not(:has(:global([data-region='incident']))) :global(.database-bar) {
+    :global(p) {
+      display: none;
+    }
+    @container canvas (max-width: 1000px) {
+      display: none;
+    }
+  }
   .notices {
     position: absolute;
     inset: 7px 12px auto 16px;

@@ -1,18 +1,11 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { MemberView } from '../../shared/model/member-view.ts';
-import {
-  mapFailureDomains,
-  isOnline,
-  isClusterUnformed,
-  listCommonMemberFacts,
-  listDistinctMemberFacts,
-} from './members.ts';
+import { isOnline, isClusterUnformed, listCommonMemberFacts, listDistinctMemberFacts } from './members.ts';
 
 const member = (name: string, message: string, domain: string): MemberView => ({
   name,
   message,
-  failureDomain: domain,
   facts: [
     { label: 'Failure domain', value: domain },
     { label: 'Groups', value: 'default' },
@@ -27,14 +20,6 @@ const member = (name: string, message: string, domain: string): MemberView => ({
 
 test('recognises the status for a working member of all products', () => {
   expect(['ONLINE', 'Online', 'Offline', 'Blocked', null].map(isOnline)).toEqual([true, true, false, false, false]);
-});
-
-test('there are only failure domains if they differ', () => {
-  expect(mapFailureDomains([member('a', '', 'default'), member('b', '', 'default')]).size).toBe(0);
-  expect([...mapFailureDomains([member('a', '', 'rack-1'), member('b', '', 'default')])]).toEqual([
-    ['a', 'rack-1'],
-    ['b', 'default'],
-  ]);
 });
 
 test('facts that are the same for all members are shown once', () => {

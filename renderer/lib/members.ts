@@ -9,21 +9,6 @@ export function isOnline(status: string | null | undefined): boolean {
   return status?.toUpperCase() === 'ONLINE';
 }
 
-/** The products' name for the location of a member, which they use to spread replicas. */
-export const failureDomainLabel = 'Failure domain';
-
-/**
- * Maps each node to its failure domain. Returns an empty map if all nodes have the same one, since it is then not worth
- * showing.
- */
-export function mapFailureDomains(members: readonly MemberView[]): ReadonlyMap<string, string> {
-  const domains = members.flatMap(({ name, failureDomain }) =>
-    failureDomain === undefined ? [] : [[name, failureDomain] as const],
-  );
-  const hasSeveralDomains = new Set(domains.map(([, domain]) => domain)).size > 1;
-  return hasSeveralDomains ? new Map(domains) : new Map();
-}
-
 /**
  * Lists the facts (labelled values that the product reports) that are the same for all members, so that they are shown
  * only once. Empty for fewer than two members.

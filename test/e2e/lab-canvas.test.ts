@@ -7,7 +7,7 @@ test('the canvas can be used with the keyboard: arrows, Home, End, Space and Ent
 }) => {
   const server = await openScreen(page);
   await nodeOn(page, 'node-1').focus();
-  await page.keyboard.press('ArrowRight');
+  await page.keyboard.press('ArrowLeft');
   await expect(nodeOn(page, 'node-2')).toBeFocused();
   await page.keyboard.press('End');
   await expect(nodeOn(page, 'node-3')).toBeFocused();
@@ -42,7 +42,7 @@ for (const [width, height] of [
         const boxes = (selector: string) =>
           [...document.querySelectorAll(selector)].map((one) => one.getBoundingClientRect());
         const [canvas] = boxes('.canvas');
-        const drawn = boxes('.canvas .node, .canvas .label');
+        const drawn = boxes('.canvas .node, .canvas .link');
         const floating = boxes('.canvas > .corner, .canvas .svelte-flow__attribution').filter((box) => box.width > 0);
         const meets = (one: DOMRect, other: DOMRect) =>
           one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
@@ -61,7 +61,7 @@ for (const [width, height] of [
 
 test('a node can be moved on the grid, and stays there after a reload', async ({ page }) => {
   await openScreen(page);
-  const before = await nodeOn(page, 'node-2').boundingBox();
+  const before = await nodeOn(page, 'node-1').boundingBox();
   await page.mouse.move((before?.x ?? 0) + 60, (before?.y ?? 0) + 12);
   await page.mouse.down();
   await page.mouse.move((before?.x ?? 0) + 100, (before?.y ?? 0) + 90, { steps: 5 });
@@ -73,25 +73,25 @@ test('a node can be moved on the grid, and stays there after a reload', async ({
         { x: number; y: number }
       >,
   );
-  expect(Math.abs((places['node-2']?.y ?? 0) - 56) % 16).toBe(0);
-  expect(places['node-2']?.y).toBeGreaterThan(48);
+  expect(Math.abs((places['node-1']?.y ?? 0) - 56) % 16).toBe(0);
+  expect(places['node-1']?.y).toBeGreaterThan(48);
   await page.reload();
-  await expect(nodeOn(page, 'node-2')).toBeVisible();
+  await expect(nodeOn(page, 'node-1')).toBeVisible();
   const tops = await page
     .locator('[data-node]')
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
-  expect((tops[1] ?? 0) - (tops[0] ?? 0)).toBeGreaterThan(40);
+  expect((tops[0] ?? 0) - (before?.y ?? 0)).toBeGreaterThan(40);
   // No check of the layout: a node that the user has moved may cover anything.
   await page.goto('about:blank');
 });
 
 test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell gets it', async ({ page }) => {
   const server = await openScreen(page);
-  const top = () => nodeOn(page, 'node-2').evaluate((one) => Math.round(one.getBoundingClientRect().top));
+  const top = () => nodeOn(page, 'node-1').evaluate((one) => Math.round(one.getBoundingClientRect().top));
   const before = await top();
   const drag = async () => {
-    await nodeOn(page, 'node-2').hover({ position: { x: 60, y: 12 } });
-    const from = await nodeOn(page, 'node-2').boundingBox();
+    await nodeOn(page, 'node-1').hover({ position: { x: 60, y: 12 } });
+    const from = await nodeOn(page, 'node-1').boundingBox();
     await page.mouse.down();
     await page.mouse.move((from?.x ?? 0) + 60, (from?.y ?? 0) + 92, { steps: 5 });
     await page.mouse.up();
@@ -100,17 +100,16 @@ test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell ge
   const once = await top();
   expect(once).toBeGreaterThan(before + 40);
   await drag();
-  // The canvas grows, and centring it takes back half of the move.
   expect(await top()).toBeGreaterThan(once + 20);
   await page.keyboard.press('Control+z');
   await expect.poll(top).toBe(once);
-  await nodeOn(page, 'node-1').locator('b').first().dblclick();
+  await nodeOn(page, 'node-3').locator('b').first().dblclick();
   await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
   await page.keyboard.press('Control+z');
-  await expect.poll(() => typed(server)).toEqual(['node-1: \x1a']);
+  await expect.poll(() => typed(server)).toEqual(['node-3: \x1a']);
   await page.getByRole('tab', { name: 'Recorder' }).click();
   await expect.poll(top).toBe(once);
-  await nodeOn(page, 'node-1').focus();
+  await nodeOn(page, 'node-3').focus();
   await page.keyboard.press('Control+z');
   await expect.poll(top).toBe(before);
 });

@@ -53,6 +53,8 @@ for (const nodes of [3, 9]) {
 
     await nodeOn(page, 'node-1').focus();
     await page.keyboard.press('Tab');
+    await expect(page.locator(':focus')).toHaveAccessibleName(/^Replication/);
+    await page.keyboard.press('Tab');
     await expect(chips.first()).toBeFocused();
     await page.keyboard.press('End');
     await expect(side(page).getByRole('heading', { level: 2 })).toHaveText(await chips.last().locator('b').innerText());
@@ -69,9 +71,10 @@ for (const nodes of [3, 9]) {
   });
 }
 
-test('node cards show failure domains if they differ', async ({ page }) => {
+test('failure domains are drawn as zones', async ({ page }) => {
   await openView(page, lxdView({ nodes: 7, domains: ['rack-1', 'rack-2', 'rack-3'] }));
-  await expect(nodeOn(page, 'node-5')).toContainText('rack-2');
+  await expect(nodeOn(page, 'node-5')).toHaveAccessibleName(/in rack-2/);
+  await expect(page.getByRole('group', { name: 'Zone rack-2' })).toContainText('1 of 3 votes');
   await expect(nodeOn(page, 'node-7')).toContainText('spare');
 });
 
@@ -96,11 +99,11 @@ for (const [width, height] of [
         const boxes = (selector: string) =>
           [...document.querySelectorAll(selector)].map((one) => one.getBoundingClientRect());
         const [canvas] = boxes('.canvas');
-        const drawn = boxes('.canvas .node, .canvas .board .part, .canvas .caption, .canvas .label');
+        const drawn = boxes('.canvas .node, .canvas .board .chips, .canvas .caption, .canvas .footnote p');
         const floating = boxes('.canvas .float, .canvas .svelte-flow__attribution').filter((box) => box.width > 0);
         const meets = (one: DOMRect, other: DOMRect) =>
           one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
-        const [cards, things] = [boxes('.canvas .node'), boxes('.canvas .board .part, .canvas .caption')];
+        const [cards, things] = [boxes('.canvas .node'), boxes('.canvas .board .chips, .canvas .caption')];
         return {
           nodes: cards.length,
           cut: drawn.filter(

@@ -82,7 +82,7 @@ test('a cascade is drawn with modes and lags, and mouse and keyboard select its 
   await expect.poll(() => typed(server).join('')).toContain('node-3: psql -xc "TABLE pg_stat_wal_receiver"');
 
   await toggleLayer(page, 'Management');
-  await expect(page.locator('.link.beside')).toHaveCount(3);
+  await expect(links(page)).toHaveCount(3);
   expect(server.complaints).toEqual([]);
 });
 

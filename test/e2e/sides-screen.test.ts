@@ -62,8 +62,11 @@ test('one button has the layers and the legend', async ({ page }) => {
   const popover = page.getByRole('dialog', { name: 'Layers and legend' });
   await expect(popover).toContainText('votes');
   await expectAccessible(page, 'layers and legend');
-  await popover.getByRole('checkbox', { name: 'Management' }).uncheck();
-  await expect(page.locator('.canvas .bus')).toHaveCount(0);
+  await expect(page.locator('.canvas :is(.bus, .tunnel)')).toHaveCount(0);
+  await expect(page.getByRole('main')).toContainText(/Management 172.28.31.0.24.*3 of 3 tunnels up/);
+  for (const name of ['Management', 'Tunnels']) await popover.getByRole('checkbox', { name }).check();
+  await expect(page.locator('.canvas .bus')).toHaveCount(1);
+  await expect(page.locator('.canvas .tunnel')).toHaveCount(3);
 });
 
 test('a node that has a fault shows its number', async ({ page }) => {

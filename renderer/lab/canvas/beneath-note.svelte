@@ -1,24 +1,24 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import type { WorldRect } from './rects.ts';
 
   /** A note on the canvas below the nodes, in the layer of the logical network or the product's objects. */
   interface Props {
-    /** The note's centre, in world units (pixels at a zoom of 100 %). */
-    x: number;
-    y: number;
-    /** Omits the frame, for a remark below other objects. A framed note reports that there are no objects. */
-    plain?: boolean;
+    /** The area in which the note is centred. */
+    area: WorldRect;
     children: Snippet;
   }
-  let { x, y, plain = false, children }: Props = $props();
+  let { area, children }: Props = $props();
 </script>
 
-<span class="note" class:plain style="left:{x}px;top:{y}px">{@render children()}</span>
+<span class="note" style="left:{(area.left + area.right) / 2}px;top:{(area.top + area.bottom) / 2}px">
+  {@render children()}
+</span>
 
 <style>
   .note {
     position: absolute;
-    transform: translate(-50%, -50%) scale(var(--inverse));
+    transform: translate(-50%, -50%);
     padding: 5px 14px;
     border: 1.5px dashed var(--edge);
     border-radius: 16px;
@@ -28,11 +28,5 @@
     white-space: nowrap;
     background: var(--sunken);
     pointer-events: none;
-  }
-  .plain {
-    padding: 0;
-    border: 0;
-    color: var(--ink-3);
-    background: none;
   }
 </style>

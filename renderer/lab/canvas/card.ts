@@ -9,7 +9,7 @@ import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
 import { listLeaderBeliefs } from '../side/beliefs.ts';
 import { formatTimeOfDay } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
-import { mapFailureDomains, isOnline } from '../../lib/members.ts';
+import { isOnline } from '../../lib/members.ts';
 import { listVirtualIpAddresses, type VirtualIpAddress } from './addresses.ts';
 import { summariseNodeEntities, type NodeEntitySummary } from './node-entities.ts';
 import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type FieldTone } from './role.ts';
@@ -100,8 +100,6 @@ export interface NodeCardModel {
    * A summary of the product's objects (such as instances) that are specific to this node, or null if there are none.
    */
   readonly entitySummary: NodeEntitySummary | null;
-  /** Empty if all nodes share one failure domain. */
-  readonly failureDomain: string;
   readonly footer: string;
   /** The text at the right of the footer: the exit code or the version. */
   readonly footerRight: string;
@@ -128,7 +126,6 @@ export function buildNodeCards(
       if (belief.disagrees) disagreeingReplicas.add(`${database.id} ${belief.node}`);
     for (const replica of database.replicas) replicas.set(`${database.id} ${replica.node}`, replica);
   }
-  const domains = mapFailureDomains(view.members);
   return new Map(
     view.nodes.map((node) => {
       const isAuxiliary = node.auxiliary !== undefined;
@@ -136,7 +133,7 @@ export function buildNodeCards(
         const key = `${database.id} ${node.name}`;
         return buildCardRole(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
-      const card = { ...buildCard(view, node, roles), failureDomain: domains.get(node.name) ?? '' };
+      const card = buildCard(view, node, roles);
       const previousCard = previousCards.get(node.name);
       const isUnchanged = previousCard !== undefined && JSON.stringify(previousCard) === JSON.stringify(card);
       return [node.name, isUnchanged ? previousCard : card];
@@ -281,7 +278,7 @@ function listBalancerRoutes({ entities: inventory }: LabView): readonly CardRout
 }
 
 /** Builds a node's card. The footer lists the node's services or, if the node is down, when it was last seen. */
-function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<NodeCardModel, 'failureDomain'> {
+function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): NodeCardModel {
   const managementNetwork = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address =
     (node.addresses.find((entry) => entry.network === managementNetwork) ?? node.addresses[0])?.address ?? '';
@@ -314,6 +311,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
       node.name,
       ...(node.host === undefined ? [] : [`on ${node.host}`]),
       condition === null ? 'running' : condition.label,
+      ...(node.zone === undefined ? [] : [`in ${node.zone}`]),
       ...roles.map((role) => `${role.databaseShortTitle} ${role.roleName}`),
       ...routes.map(({ databaseName, targetText }) => labWords.node.route(databaseName, targetText)),
       ...(entitySummary === null ? [] : [entitySummary.label]),

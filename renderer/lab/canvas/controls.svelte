@@ -10,12 +10,13 @@
   import { labWords } from '../words.ts';
   import { listCanvasLayers } from './layers.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
+  import Footnote from './footnote.svelte';
   import Segments from './segments.svelte';
   import ZoomButtons from './zoom-buttons.svelte';
 
   /**
    * The controls in the lower corner of the Cluster view: zoom, reset of the positions, the popover with layers and
-   * legend, and Add node.
+   * legend, and Add node. The footnote takes the rest of their row.
    */
   interface Props {
     zoom: number;
@@ -29,7 +30,7 @@
   const canvas = getCanvas();
   const words = labWords.layers;
 
-  const drawsReplicationArrows = $derived(canvas.layout.linkRouting !== undefined);
+  const drawsReplicationArrows = $derived(canvas.replicationArrows.length > 0);
   /** Whether the lab's current view is known, and no run is changing the lab. */
   const isLabIdle = $derived(lab.liveView?.runId === null);
   /** The layers that this lab has, with their titles. */
@@ -57,7 +58,7 @@
 
 <div class="corner">
   <ZoomButtons {zoom} {zoomBy} {fit}>
-    {#if canvas.hasCustomPositions && canvas.partitionPicture === null}<button
+    {#if canvas.hasCustomPositions && canvas.canMoveNodes}<button
         title="Reset the positions of all nodes"
         onclick={() => canvas.resetPositions()}
       >
@@ -107,6 +108,7 @@
       </button>
     </Segments>
   {/if}
+  <Footnote />
 </div>
 
 <style>
@@ -117,8 +119,12 @@
     left: 16px;
     display: flex;
     flex-wrap: wrap-reverse;
-    max-width: calc(100% - 24px);
+    right: 16px;
     gap: 8px;
+    pointer-events: none;
+  }
+  .corner > :global([role='group']) {
+    pointer-events: auto;
   }
   button:disabled {
     opacity: 0.5;
@@ -142,12 +148,12 @@
   }
   i {
     width: 14px;
-    border-top: 1.5px solid var(--edge);
+    border-top: 1.5px solid var(--accent);
   }
   i.sync {
-    border-top: 3px solid var(--ink-2);
+    border-top: 4px solid var(--accent);
   }
   i.down {
-    border-top: 1.5px dashed var(--edge);
+    border-top: 1.5px dashed var(--danger-line);
   }
 </style>

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import {
-  buildEntityBoard,
+  listEntityChips,
   describeEntity,
   indexEntitiesByKey,
-  getBoardHeight,
+  getBoardHeights,
   type EntityChipModel,
 } from './entities.ts';
 
@@ -22,15 +22,11 @@ const pool = thing('storage pool', 'local', [1, 2, 3]);
 const data = thing('storage pool', 'data', [1], { state: 'Pending', pending: true });
 const c1 = thing('instance', 'c1', [2], { state: 'Running' });
 
-const nodes = ['node-1', 'node-2', 'node-3'];
 const texts = (chips: readonly EntityChipModel[]) => chips.map(({ name, detail }) => `${name} ${detail}`);
 
-test('an object of one node is under it, or names it; failed objects come first, then pending ones', () => {
+test('an object of one node names it; failed objects come first, then pending ones', () => {
   const all = [pool, data, c1, thing('instance', 'c9', [2], { state: 'Error' })];
-  const { stacks, trayChips } = buildEntityBoard(all, nodes, true);
-  expect(stacks.map(texts)).toEqual([[], ['c9 Error', 'c1 Running'], []]);
-  expect(trayChips.map(({ name }) => name)).toEqual(['data', 'local']);
-  expect(texts(buildEntityBoard(all, nodes, false).trayChips)).toEqual([
+  expect(texts(listEntityChips(all, 3))).toEqual([
     'c9 instance · Error · node-2',
     'data storage pool · Pending · node-1',
     'local storage pool · Created · all 3 nodes',
@@ -38,16 +34,11 @@ test('an object of one node is under it, or names it; failed objects come first,
   ]);
 });
 
-test('a board is as high as its highest stack and its shared objects', () => {
-  const height = (instances: number) =>
-    getBoardHeight(buildEntityBoard([pool, ...Array<EntityView>(instances).fill(c1)], nodes, true), {
-      stackWidthPx: 320,
-      boardWidthPx: 1064,
-    });
-  expect([1, 2, 3, 9].map((instances) => height(instances) - height(0))).toEqual([28, 28, 56, 140]);
+test('a board grows by rows, up to a limit', () => {
+  expect([1, 3, 4, 60, 600].map((count) => getBoardHeights(count, 1064).max)).toEqual([62, 62, 90, 258, 258]);
 });
 
-test('every object is drawn once, under no other node than its own, and its key leads back to it', () => {
+test('every object is drawn once, and its key leads back to it', () => {
   const entity = fc
     .tuple(
       fc.constantFrom('instance', 'storage pool', 'network', 'a b'),
@@ -60,14 +51,10 @@ test('every object is drawn once, under no other node than its own, and its key 
     )
     .map(([kind, name, on, state]) => thing(kind, name, kind === 'instance' ? on.slice(0, 1) : on, { state }));
   const lists = fc.array(entity, { maxLength: 200, size: 'max' });
-  const property = fc.property(lists, fc.integer({ min: 1, max: 9 }), fc.boolean(), (all, count, isAligned) => {
-    const names = Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
-    const { stacks, trayChips } = buildEntityBoard(all, names, isAligned);
+  const property = fc.property(lists, fc.integer({ min: 1, max: 9 }), (all, count) => {
     const byKey = indexEntitiesByKey(all);
-    const drawn = [...stacks.flat(), ...trayChips].map(({ key }) => all.findIndex((one) => one === byKey.get(key)));
+    const drawn = listEntityChips(all, count).map(({ key }) => all.findIndex((one) => one === byKey.get(key)));
     expect(drawn.toSorted((a, b) => a - b)).toEqual([...all.keys()]);
-    for (const [index, chips] of stacks.entries())
-      for (const { key } of chips) expect(byKey.get(key)?.on.map(({ node }) => node)).toEqual([names[index]]);
   });
   fc.assert(property, { seed: 26, numRuns: 60 });
 });

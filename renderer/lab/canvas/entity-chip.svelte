@@ -41,7 +41,7 @@
     gap: 8px;
     height: 24px;
     padding: 0 10px;
-    border: 1px solid var(--edge);
+    border: 1px solid var(--line-2);
     border-radius: 12px;
     background: var(--surface);
     font: 12px/16px var(--sans);

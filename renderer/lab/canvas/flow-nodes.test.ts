@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { NodeCardModel } from './card.ts';
 import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
 import { sizeByForm } from './form.ts';
-import { layoutNodes } from './layout.ts';
+import { arrangeNodes } from './arrange/arrange.ts';
 
 function card(name: string, state: NodeCardModel['state'] = 'running'): [string, NodeCardModel] {
   const rest = {
@@ -15,7 +15,6 @@ function card(name: string, state: NodeCardModel['state'] = 'running'): [string,
     replicationPosition: null,
     entitySummary: null,
     virtualAddresses: [],
-    failureDomain: '',
     host: '',
     footer: '',
     footerRight: '',
@@ -24,7 +23,7 @@ function card(name: string, state: NodeCardModel['state'] = 'running'): [string,
   return [name, { name, state, ...rest }];
 }
 const cards = new Map([card('node-1'), card('node-2'), card('node-3')]);
-const { positions } = layoutNodes([...cards.keys()], { width: 1096, height: 430 });
+const { positions } = arrangeNodes({ nodes: [...cards.keys()] }, { width: 1096, height: 430 });
 const shown = { cards, positions, selectedNames: [], nodeSize: sizeByForm.card };
 const first = buildFlowNodes(shown, []);
 const kept = (after: readonly CardNode[]) => after.map((node, index) => node === first[index]);

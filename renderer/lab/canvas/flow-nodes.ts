@@ -52,6 +52,7 @@ function rendersAlike(one: CardNode, other: CardNode): boolean {
     one.position.y === other.position.y &&
     one.selected === other.selected &&
     one.zIndex === other.zIndex &&
-    one.width === other.width
+    one.width === other.width &&
+    one.height === other.height
   );
 }

@@ -3,15 +3,18 @@
   import '@xyflow/svelte/dist/base.css';
   import { untrack } from 'svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import { getWriting } from '../writing/writing-state.svelte.ts';
   import { CanvasKeys, unusedKey } from './canvas-keys.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
   import { gridStep } from './layout.ts';
+  import Client from './client/client.svelte';
   import Controls from './controls.svelte';
+  import DatabaseBar from './database-bar.svelte';
   import Entities from './entities.svelte';
   import FaultLabels from './faults/fault-labels.svelte';
   import FaultLines from './faults/fault-lines.svelte';
-  import Hosts from './hosts.svelte';
+  import { getFormScale } from './form.ts';
   import { shouldDrawEntities } from './layers.ts';
   import { hasLogicalNetwork } from './logical/logical.ts';
   import Logical from './logical/logical.svelte';
@@ -21,6 +24,8 @@
   import Ring from './sides/ring.svelte';
   import Sides from './sides/sides.svelte';
   import Wires from './wires.svelte';
+  import LatencyLabels from './zones/latency-labels.svelte';
+  import Zones from './zones/zones.svelte';
 
   /**
    * Draws the Cluster view with xyflow: the nodes, the lines behind them and the labels in front. It handles panning,
@@ -38,13 +43,18 @@
   const flow = useSvelteFlow();
   const nodeTypes = { card: NodeView };
 
-  /**
-   * The lab's view if the lower layer is shown, otherwise null. That layer is drawn below the nodes, and has OVN's
-   * logical network or the product's objects.
-   */
-  const lowerLayerView = $derived(
-    lab.layers.logical && canvas.layout.hasLowerLayer && lab.view?.concealed !== true ? lab.view : null,
+  const writing = getWriting();
+
+  /** The lab's view if its logical network or the product's objects are shown, otherwise null. */
+  const logicalLayerView = $derived(lab.layers.logical && lab.view?.concealed !== true ? lab.view : null);
+  /** Keep writing only knows the present, and only writes to one database. */
+  const showsClients = $derived(
+    lab.pastViews.shownTime === null && lab.drawnDatabase !== undefined && lab.drawnDatabase === lab.writtenDatabase,
   );
+  /** Without a frame for each side, there is only room for the client of the largest one. */
+  const clients = $derived(writing.liveStatus?.clients.slice(0, Math.max(1, canvas.layout.sides.length)) ?? []);
+  const nodeSize = $derived(canvas.layout.nodeSize);
+  const formScale = $derived(getFormScale(canvas.nodeForm, nodeSize));
 
   let flowNodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
@@ -58,9 +68,8 @@
   $effect(() => {
     const { cards, selectedNodes: selected } = lab;
     const { positions } = canvas;
-    const { nodeSize: box } = canvas.layout;
     flowNodes = buildFlowNodes(
-      { cards, positions, selectedNames: selected, nodeSize: box },
+      { cards, positions, selectedNames: selected, nodeSize },
       untrack(() => flowNodes),
     );
   });
@@ -142,7 +151,7 @@
     if (position === undefined) return;
     const x = position.x * viewport.zoom + viewport.x;
     const y = position.y * viewport.zoom + viewport.y;
-    const halfNodeSize = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
+    const halfNodeSize = { x: (nodeSize.width * viewport.zoom) / 2, y: (nodeSize.height * viewport.zoom) / 2 };
     const { width, height } = canvas.screenSize;
     const isFullyVisible =
       x - halfNodeSize.x >= 0 && y - halfNodeSize.y >= 0 && x + halfNodeSize.x <= width && y + halfNodeSize.y <= height;
@@ -198,11 +207,13 @@
   onkeydown={(event) => keyboard.onkeydown(event)}
   {ondblclick}
   {onfocusin}
-  style="--inverse:{canvas.contentScale};--node-width:{canvas.nodeScreenSize.width}px;--node-height:{canvas
-    .nodeScreenSize.height}px"
+  style:--form-scale={formScale}
+  style:--node-width="{nodeSize.width / formScale}px"
+  style:--node-height="{nodeSize.height / formScale}px"
   role="group"
   aria-label="Nodes and networks"
 >
+  <DatabaseBar />
   <SvelteFlow
     bind:nodes={flowNodes}
     bind:viewport
@@ -212,7 +223,7 @@
     minZoom={0.1}
     maxZoom={3}
     snapGrid={[gridStep, gridStep]}
-    nodesDraggable={canvas.partitionPicture === null}
+    nodesDraggable={canvas.canMoveNodes}
     nodesConnectable={false}
     nodesFocusable={false}
     edgesFocusable={false}
@@ -246,20 +257,21 @@
     onselectionend={() => lab.selectNodes(flowNodes.filter((node) => node.selected === true).map((node) => node.id))}
   >
     <ViewportPortal target="back">
-      {#if canvas.partitionPicture === null}
-        <Hosts />
-        <Wires />
-      {:else if canvas.partitionPicture.kind === 'ring'}<Ring members={canvas.partitionPicture.members} />
-      {:else}<Sides zones={canvas.layout.zones ?? []} />{/if}
+      {#if canvas.partitionPicture?.kind === 'ring'}<Ring members={canvas.partitionPicture.members} />{/if}
+      {#if canvas.partitionPicture?.kind === 'sides'}<Sides />{/if}
+      <Zones />
+      <Wires />
       <ArrowLines />
       <FaultLines />
-      {#if lowerLayerView !== null && hasLogicalNetwork(lowerLayerView)}<Logical />{/if}
+      {#if showsClients}{#each clients as client, index (index)}<Client {client} />{/each}{/if}
+      {#if logicalLayerView !== null && hasLogicalNetwork(logicalLayerView)}<Logical />{/if}
     </ViewportPortal>
     <!-- These come after the nodes in the DOM, so that Tab reaches the nodes first. -->
     <ViewportPortal target="front">
       <FaultLabels />
+      <LatencyLabels />
       <ArrowLabels />
-      {#if lowerLayerView !== null && shouldDrawEntities(lowerLayerView, lab.recipe)}<Entities />{/if}
+      {#if logicalLayerView !== null && shouldDrawEntities(logicalLayerView, lab.recipe)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>
   <Controls zoom={viewport.zoom} {zoomBy} {fit} {onAddNode} />

@@ -1,4 +1,3 @@
-import { hasElections } from '../../../shared/model/replication.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { labWords } from '../words.ts';
@@ -32,9 +31,9 @@ export function listCanvasLayers(view: LabView | null, recipe?: Recipe): readonl
   const hasUnderlay = networks.length > busNetworks.length;
   const hasTunnels = view === null || view.tunnels.length > 0 || hasUnderlay;
   const networkLayerTitle = busNetworks.length > 1 ? words.networks : (busNetworks[0]?.title ?? words.management);
-  const hasStandbys = view?.databases.some((database) => !hasElections(database)) === true;
+  const hasDatabases = view !== null && view.databases.length > 0;
   return [
-    ...(hasStandbys ? ([['replication', labWords.replication.title]] as const) : []),
+    ...(hasDatabases ? ([['replication', labWords.replication.title]] as const) : []),
     ['management', networkLayerTitle],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
     ...(view === null || hasLogicalNetwork(view) ? ([['logical', words.logical]] as const) : []),
@@ -42,10 +41,10 @@ export function listCanvasLayers(view: LabView | null, recipe?: Recipe): readonl
   ];
 }
 
-/**
- * Returns which layers are shown until the user chooses. A lab that is only a replicated database is drawn as a tree,
- * which has no room for the management network.
- */
-export function getDefaultLayers(view: LabView | null): Readonly<Record<CanvasLayer, boolean>> {
-  return { replication: true, management: !isReplicatedDatabase(view), tunnels: true, logical: true };
-}
+/** The layers that are shown until the user chooses. Networks and tunnels are then only named in the footnote. */
+export const defaultLayers: Readonly<Record<CanvasLayer, boolean>> = {
+  replication: true,
+  management: false,
+  tunnels: false,
+  logical: true,
+};

@@ -1,65 +1,49 @@
-import { describe, expect, it } from 'vitest';
-import { chooseNodeForm, sizeByForm } from './form.ts';
-import { layoutNodes, applyCustomPositions } from './layout.ts';
+import { expect, test } from 'vitest';
+import { arrangeNodes } from './arrange/arrange.ts';
+import { applyCustomPositions } from './layout.ts';
 
-const names = (count: number): string[] => Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
-const wide = { width: 1096, height: 430 };
-const narrow = { width: 728, height: 300 };
+const listNodes = (count: number) => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
+const screen = { width: 1440, height: 560 };
 
-describe('layoutNodes', () => {
-  it('puts three nodes side by side as cards on a 1440 px window, as small cards on a 1024 px one', () => {
-    expect(layoutNodes(names(3), wide, 110)).toMatchObject({ baseForm: 'card', columns: 3, rowCentresY: [0] });
-    expect(layoutNodes(names(3), narrow, 90)).toMatchObject({ baseForm: 'small', columns: 3, rowCentresY: [0] });
-  });
-
-  it.each([1, 2, 3, 5, 6, 9, 24, 50, 80, 200])('gives each of %i nodes its own position, row by row', (count) => {
-    const layout = layoutNodes(names(count), wide);
-    const places = [...layout.positions.values()];
-    expect(places).toHaveLength(count);
-    expect(new Set(places.map((at) => `${String(at.x)} ${String(at.y)}`)).size).toBe(count);
-    expect(new Set(places.map((at) => at.y))).toEqual(new Set(layout.rowCentresY));
-    for (const at of places) {
-      expect(at.x - sizeByForm[layout.baseForm].width / 2).toBeGreaterThanOrEqual(layout.bounds.x);
-      expect(at.x + sizeByForm[layout.baseForm].width / 2).toBeLessThanOrEqual(layout.bounds.x + layout.bounds.width);
-    }
-  });
-
-  it('shows the planned card size when zoomed to fit', () => {
-    for (const count of [3, 9, 24, 50, 80]) {
-      const { baseForm, bounds, pitch } = layoutNodes(names(count), wide);
-      const zoom = Math.min(1, wide.width / bounds.width, wide.height / bounds.height);
-      expect(chooseNodeForm(pitch, zoom)).toBe(baseForm);
-    }
-  });
-
-  it('lays out an empty lab', () => {
-    expect(layoutNodes([], wide).positions.size).toBe(0);
-    // Tiles have nothing beneath them, and so leave no room for it.
-    expect(layoutNodes(names(9), narrow, 400)).toEqual({ ...layoutNodes(names(9), narrow, 300), baseForm: 'tile' });
-  });
+test.each([
+  [0, 'card', [0]],
+  [1, 'card', [1]],
+  [2, 'card', [2]],
+  [3, 'card', [1, 2]],
+  [5, 'card', [3, 2]],
+  [9, 'small', [5, 4]],
+  [50, 'tile', [9, 9, 9, 9, 9, 5]],
+])('%i nodes have the form %s, in rows of %j', (count, form, rowLengths) => {
+  const { baseForm, rowCentresY, positions } = arrangeNodes({ nodes: listNodes(count) }, screen);
+  const countNodes = (rowY: number) => [...positions.values()].filter(({ y }) => y === rowY).length;
+  expect([baseForm, rowCentresY.map(countNodes)]).toEqual([form, rowLengths]);
 });
 
-it('keeps the positions of moved nodes and forgets nodes that are gone', () => {
-  const layout = layoutNodes(names(2), wide);
-  const places = applyCustomPositions(layout, { 'node-2': { x: 16, y: 320 }, 'node-9': { x: 0, y: 0 } });
-  expect([...places]).toEqual([
-    ['node-1', { x: 0, y: 0 }],
-    ['node-2', { x: 16, y: 320 }],
-  ]);
+test('a bridge stands between its sides', () => {
+  const partition = { kind: 'sides', groups: [['a'], ['b']], bridgeNodes: ['bridge'] } as const;
+  const { positions } = arrangeNodes({ nodes: ['a', 'b', 'bridge'], partition }, screen);
+  expect([...positions].sort(([, a], [, b]) => a.x - b.x).map(([name]) => name)).toEqual(['a', 'bridge', 'b']);
 });
 
-it('reserves room for objects below tiles only if the tiles still fit', () => {
-  const names = Array.from({ length: 9 }, (_, index) => `node-${String(index + 1)}`);
-  const around = { busCount: 1, hasTunnelArcs: false, lowerLayerHeightForTiles: 148 };
-  const low = layoutNodes(names, { width: 727, height: 327 }, 100, around);
-  expect([low.baseForm, low.hasLowerLayer]).toEqual(['tile', true]);
-  expect(low.bounds.height).toBe(
-    layoutNodes(names, { width: 727, height: 327 }, 100, { ...around, lowerLayerHeightForTiles: 0 }).bounds.height -
-      24 +
-      148 +
-      8,
+test.each([4, 5, 9, 50])('a ring of %i fits the screen', (count) => {
+  const nodes = listNodes(count);
+  const { shape, positions } = arrangeNodes(
+    { nodes, partition: { kind: 'ring', members: nodes, bridgeNodes: [] } },
+    { width: 1050, height: 600 },
   );
-  const many = Array.from({ length: 70 }, (_, index) => `node-${String(index + 1)}`);
-  const full = layoutNodes(many, { width: 1000, height: 420 }, 100, around);
-  expect([full.baseForm, full.hasLowerLayer]).toEqual(['tile', false]);
+  const visible = [...positions.values()].filter(({ x, y }) => x > 0 && x < 1050 && y > 0 && y < 600);
+  expect([shape, visible.length]).toEqual(['ring', count]);
+});
+
+test('frames are given up if they do not fit, and no screen is too small for the nodes', () => {
+  const nodes = listNodes(9);
+  const partition = { kind: 'sides', groups: nodes.map((node) => [node]), bridgeNodes: [] } as const;
+  expect(arrangeNodes({ nodes, partition }, screen)).toEqual(arrangeNodes({ nodes }, screen));
+  expect(arrangeNodes({ nodes: listNodes(200) }, { width: 100, height: 38 }).positions.size).toBe(200);
+});
+
+test('keeps the positions of moved nodes and forgets nodes that are gone', () => {
+  const layout = arrangeNodes({ nodes: listNodes(2) }, screen);
+  const places = applyCustomPositions(layout, { 'node-2': { x: 16, y: 320 }, 'node-9': { x: 0, y: 0 } });
+  expect([...places.values()]).toEqual([layout.positions.get('node-1'), { x: 16, y: 320 }]);
 });

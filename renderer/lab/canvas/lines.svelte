@@ -3,15 +3,13 @@
 
   /** An SVG layer on the canvas that gives its shapes the default style of lines. */
   interface Props {
-    /** Draws dotted lines, for logical connections. The class `off` marks a line whose connection is down. */
-    dotted?: boolean;
     /** Shapes in world units. The zoom does not change the width of their lines. */
     children: Snippet;
   }
-  let { dotted = false, children }: Props = $props();
+  let { children }: Props = $props();
 </script>
 
-<svg class:dotted aria-hidden="true">{@render children()}</svg>
+<svg aria-hidden="true">{@render children()}</svg>
 
 <style>
   /* Defaults that shapes inherit. */
@@ -29,11 +27,5 @@
   }
   svg :global(*) {
     vector-effect: non-scaling-stroke;
-  }
-  .dotted {
-    stroke-dasharray: 2 4;
-  }
-  .dotted :global(.off) {
-    opacity: 0.5;
   }
 </style>

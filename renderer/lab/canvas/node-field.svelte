@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
-  import type { FieldTone } from './role.ts';
+  import type { FieldTone, ReplicaFill } from './role.ts';
 
   /**
    * A field in the middle row of a node's card on the canvas. It shows a role, a route, a member status or a
@@ -17,10 +17,10 @@
     name: string;
     /** The second line, if there is room for it. */
     word?: string | undefined;
-    /** Whether the field's database is selected. */
-    linked?: boolean;
-    /** Whether the field's node is selected. */
-    chosen?: boolean;
+    /** Only the replicas of the drawn database are filled. */
+    fill?: ReplicaFill | null;
+    /** Whether the field's replica is selected. */
+    isSelected?: boolean;
     /** The icon is left of both lines, or above the first if there is no second. */
     icon?: Snippet;
   }
@@ -30,8 +30,8 @@
     tone,
     name,
     word: detail,
-    linked: isDatabaseSelected = false,
-    chosen: isNodeSelected = false,
+    fill = null,
+    isSelected = false,
     icon,
     ...rest
   }: Props = $props();
@@ -43,11 +43,11 @@
     'cell',
     kind,
     tone,
+    fill,
     {
       'two-lines': detail !== undefined,
       'no-icon': icon === undefined,
-      linked: isDatabaseSelected,
-      chosen: isNodeSelected,
+      chosen: isSelected,
     },
     // xyflow does not start a drag on an element with this class.
     { nodrag: as === 'button' },
@@ -138,14 +138,26 @@
   button:hover {
     background: var(--hover);
   }
-  .linked {
-    box-shadow: inset 0 0 0 2px var(--accent);
-    border-radius: 2px;
+  /* The accent is kept for the drawn database. */
+  .role.lead:not(.leading) :global(:is(em, svg)) {
+    color: var(--ink-2);
   }
-  .linked.chosen {
+  .cell.leading {
+    background: var(--accent);
+  }
+  .cell.leading :global(:is(span, em, svg)) {
+    color: var(--on-accent);
+  }
+  .cell.voting {
     background: var(--accent-soft);
   }
-  .linked.chosen.warn {
-    background: var(--warn-soft);
+  .cell.copying {
+    background: color-mix(in srgb, var(--accent-soft) 45%, var(--surface));
+  }
+  .cell:is(.voting, .copying) :global(:is(em, svg)) {
+    color: var(--accent);
+  }
+  .chosen {
+    box-shadow: inset 0 0 0 2px var(--accent);
   }
 </style>

@@ -1,7 +1,6 @@
 <script lang="ts">
   import Glyph from '../../parts/glyph.svelte';
   import Mark from '../../parts/mark.svelte';
-  import { failureDomainLabel } from '../../lib/members.ts';
   import { appendTime, formatRoughDuration } from '../../lib/format.ts';
   import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
@@ -41,8 +40,6 @@
   /** Shortens `172.28.31.11` to `.11`. */
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
   const isDown = $derived(card.state === 'dead' || card.state === 'stopped' || card.state === 'paused');
-  // A small card has room for either the failure domain or the condition, and the condition matters more.
-  const showsFailureDomain = $derived(card.failureDomain !== '' && (isFullSize || card.condition === null));
   // A node in the state `waiting` runs, but is not a member. A small card shows that by its icon alone.
   const hasRoomForCondition = $derived(isFullSize || card.state !== 'waiting');
   const hasRoomForAddress = $derived(isFullSize && card.virtualAddresses.length === 0);
@@ -65,9 +62,6 @@
     {card.name}
   </b>
   <NodeTag {tag} hasRoomForText={isFullSize} />
-  {#if showsFailureDomain}<span class="domain cut" title="{failureDomainLabel} {card.failureDomain}">
-      {card.failureDomain}
-    </span>{/if}
   {#each card.virtualAddresses as { name, address } (name)}
     <span class="floating cut" title="{name} {address}">
       {name}{#if isFullSize}&nbsp;<code>{address}</code>{/if}
@@ -100,16 +94,6 @@
   }
   b.off {
     color: var(--ink-2);
-  }
-  .domain {
-    flex: 0 1 auto;
-    min-width: 24px;
-    padding: 0 6px;
-    border: 1px solid var(--line-2);
-    border-radius: 8px;
-    color: var(--ink-2);
-    font-size: 11px;
-    line-height: 15px;
   }
   .floating {
     flex: 0 1 auto;

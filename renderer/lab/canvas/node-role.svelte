@@ -2,7 +2,7 @@
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { getRoleGlyph, type CardRole } from './role.ts';
+  import { getReplicaFill, getRoleGlyph, type CardRole } from './role.ts';
   import NodeField from './node-field.svelte';
 
   /** The field on a node's card with its role in one database. A click selects that replica. */
@@ -32,8 +32,8 @@
   tone={role.tone}
   name={role.databaseShortTitle}
   word={showsRoleName ? role.roleName : undefined}
-  linked={lab.selectedDatabaseId === databaseId}
-  chosen={lab.selectedNodes.includes(node)}
+  fill={lab.drawnDatabase?.id === databaseId ? getReplicaFill(role) : null}
+  isSelected={lab.selectedDatabaseId === databaseId && lab.selectedNodes.includes(node)}
   tabindex={-1}
   title={role.tooltip}
   aria-label={role.accessibleName}

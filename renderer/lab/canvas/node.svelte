@@ -15,14 +15,14 @@
   import NodeMember from './node-member.svelte';
   import NodeRole from './node-role.svelte';
   import NodeRoute from './node-route.svelte';
-  import { getRoleGlyph } from './role.ts';
+  import { getReplicaFill, getRoleGlyph } from './role.ts';
   import { words as pageWords } from '../../lib/words.ts';
 
   /**
    * One node on the canvas, as xyflow renders it. Its form depends on the zoom and the number of nodes:
    * - `card`: a header, a middle row of fields (roles, routes, status) and a footer.
    * - `small`: a card with shorter texts and no footer.
-   * - `tile`: one line with the icon of the most urgent role, and the name.
+   * - `tile`: one line with the icon of one role, and the name.
    * - `cell`: only that icon.
    */
   interface Props {
@@ -69,13 +69,23 @@
   const isFullCard = $derived(form === 'card');
   /** Whether the node has crashed, was killed or is gone, as opposed to having been stopped in an orderly way. */
   const isDead = $derived(card.state === 'dead');
+  const drawnRole = $derived(card.roles.find(({ databaseId }) => databaseId === lab.drawnDatabase?.id) ?? null);
+  /** The role on a tile or a cell: that in the drawn database, unless another one has a problem. */
+  const onlyRole = $derived.by(() => {
+    const urgent = card.mostUrgentRole;
+    const hasProblem = urgent?.tone === 'warn' || (urgent?.tone === 'off' && urgent.kind !== 'none');
+    return hasProblem ? urgent : drawnRole;
+  });
+  const fill = $derived(
+    form === 'tile' && card.state === 'running' && onlyRole !== null ? getReplicaFill(onlyRole) : null,
+  );
   /** Whether the node has no data: it is a spare member, or has no replica at all. A cell then has no glyph. */
-  const hasNoData = $derived(card.mostUrgentRole?.kind === 'spare' || card.mostUrgentRole?.kind === 'none');
+  const hasNoData = $derived(onlyRole?.kind === 'spare' || onlyRole?.kind === 'none');
   /**
-   * Whether the most urgent role is a candidate, is out of sync, or disagrees about the leader. In all three cases its
+   * Whether that role is a candidate, is out of sync, or disagrees about the leader. In all three cases its
    * glyph gets the warning colour, which `disagreesAboutLeader` turns on.
    */
-  const needsAttention = $derived(card.mostUrgentRole?.tone === 'warn');
+  const needsAttention = $derived(onlyRole?.tone === 'warn');
   const showsRoleNames = $derived(isFullCard || card.roles.length === 1);
   const selected = $derived(lab.selectedNodes.includes(id));
   const isTabStop = $derived(canvas.focusedNode === id);
@@ -83,7 +93,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <article
-  class="node {form} {card.state}"
+  class={['node', form, card.state, fill]}
   class:selected
   data-node={id}
   aria-label={label}
@@ -93,15 +103,15 @@
 >
   {#if form === 'cell'}
     {#if isDead}<Mark kind="danger" size={14} />
-    {:else if card.mostUrgentRole === null || hasNoData}<i class="spare"></i>
-    {:else}<Glyph kind={getRoleGlyph(card.mostUrgentRole)} size={14} disagreesAboutLeader={needsAttention} />{/if}
+    {:else if onlyRole === null || hasNoData}<i class="spare"></i>
+    {:else}<Glyph kind={getRoleGlyph(onlyRole)} size={14} disagreesAboutLeader={needsAttention} />{/if}
   {:else if form === 'tile'}
-    {#if isDead}<Mark kind="danger" size={14} />{:else if card.mostUrgentRole}<Glyph
-        kind={getRoleGlyph(card.mostUrgentRole)}
+    {#if isDead}<Mark kind="danger" size={14} />{:else if onlyRole}<Glyph
+        kind={getRoleGlyph(onlyRole)}
         size={16}
         disagreesAboutLeader={needsAttention}
       />{/if}
-    <b class="cut" class:lead={card.mostUrgentRole?.tone === 'lead'}>{id}</b>
+    <b class="cut">{id}</b>
     <span class="corner">
       {#if faultNumber !== null}<FaultNumber number={faultNumber} />{/if}<NodeTag {tag} hasRoomForText={false} />
     </span>
@@ -131,7 +141,7 @@
     top: 50%;
     width: var(--node-width);
     height: var(--node-height);
-    transform: translate(-50%, -50%) scale(var(--inverse));
+    transform: translate(-50%, -50%) scale(var(--form-scale));
     display: flex;
     flex-direction: column;
     background: var(--surface);
@@ -180,6 +190,8 @@
 
   .small .roles {
     border-bottom: 0;
+    border-radius: 0 0 7px 7px;
+    overflow: hidden;
   }
   .tile {
     flex-direction: row;
@@ -201,9 +213,22 @@
     display: flex;
     gap: 2px;
   }
-  .tile b.lead {
+  .leading,
+  .voting,
+  .copying {
+    border-color: var(--accent);
+  }
+  .voting {
+    background: var(--accent-soft);
+  }
+  .leading {
+    background: var(--accent);
+  }
+  .tile.leading > :global(:is(b, svg)) {
+    color: var(--on-accent);
+  }
+  .tile:is(.voting, .copying) > :global(:is(b, svg)) {
     color: var(--accent);
-    font-weight: var(--strong);
   }
   .cell {
     border: 0;

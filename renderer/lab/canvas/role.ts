@@ -107,6 +107,17 @@ export function buildCardRole(
   };
 }
 
+/** How a replica of the drawn database is filled: solid if it leads, tinted if it votes, and pale without a vote. */
+export type ReplicaFill = 'leading' | 'voting' | 'copying';
+
+/** Returns the fill for a role. Null if the node has no working copy, or if the role has the colour of a warning. */
+export function getReplicaFill({ kind, tone }: CardRole): ReplicaFill | null {
+  if (tone === 'lead') return 'leading';
+  if (tone !== 'plain') return null;
+  if (kind === 'voter') return 'voting';
+  return kind === 'standby' ? 'copying' : null;
+}
+
 const kindsByUrgency: readonly ReplicaKind[] = [
   'gone',
   'stopped',

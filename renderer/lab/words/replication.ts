@@ -1,5 +1,6 @@
 import type { Impairment } from '../../../shared/model/replica.ts';
 import { formatLogSize } from '../../../shared/verdict/role-phrases.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
 
 /** The texts of replication links: their labels on the canvas, and their side panel. */
 export const replicationWords = {
@@ -13,6 +14,35 @@ export const replicationWords = {
     lastKnownMode: (mode: string) => `was ${mode}`,
     noLag: 'no lag',
     lag: (amount: string) => `${amount} behind`,
+    entriesBehind: (count: number, isUpperBound: boolean) =>
+      `${isUpperBound ? '≤ ' : ''}${count} ${plural(count, 'entry', 'entries')} behind`,
+    notReplicating: 'not replicating',
+    followerTitles: {
+      voter: { long: 'voting replica', short: 'voting' },
+      nonVoter: { long: 'non-voting replica', short: 'non-voting' },
+    },
+    followerReasons: {
+      gone: 'node is down',
+      stopped: 'server is down',
+      frozen: 'node is paused',
+      none: 'has no copy',
+      cut: 'cut off',
+      silent: 'no response',
+      joining: 'still joining',
+      notFollowing: 'not following',
+    },
+    replicaCount: (count: number) => `${count === 0 ? 'no' : count} ${count > 1 ? 'replicas' : 'replica'}`,
+    stoppedCount: (count: number) => `${count} not replicating`,
+    confirmingCount: (count: number) => `${count === 0 ? 'none' : count} ${count > 1 ? 'confirm' : 'confirms'} commits`,
+    caption: {
+      commitNeeds: (needed: number, voters: number) =>
+        `a commit needs ${needed} of ${voters} ${plural(voters, 'voter', 'voters')}`,
+      quorumNeeds: (needed: number, voters: number) =>
+        `the quorum is ${needed} of ${voters} ${plural(voters, 'vote', 'votes')}`,
+      confirmedBy: (nodes: readonly string[]) =>
+        `${formatList(nodes)} ${plural(nodes.length, 'confirms', 'confirm')} commits`,
+      lagNotMeasured: 'lag not measured',
+    },
     impairmentByCause: {
       unreachable: 'unreachable',
       behind: 'stalled',
@@ -27,7 +57,7 @@ export const replicationWords = {
       bytesBehind === 0 ? 'most up to date' : `${formatLogSize(bytesBehind)} behind`,
     amongReplicas: 'Among copies',
     comparisonLabel: 'Compared with the other copies that respond',
-    legend: { sync: 'commits wait', async: 'async', down: 'down' },
+    legend: { sync: 'voting or synchronous', async: 'non-voting or asynchronous', down: 'not replicating' },
     state: 'State',
     mode: 'Mode',
     commits: {

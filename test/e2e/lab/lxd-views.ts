@@ -102,8 +102,9 @@ export function lxdView(given: LxdShape): LabView {
       settings: { form: shape.fresh !== true, join: 'token', instances: true, bootstrapPreseed: '', joinPreseed: '' },
     },
     recipeTitle: 'LXD',
-    nodes: base.nodes.map((node) => ({
+    nodes: base.nodes.map((node, index) => ({
       ...node,
+      ...(shape.domains === undefined ? {} : { zone: shape.domains[index % shape.domains.length] ?? '' }),
       services: [],
       addresses: node.addresses.slice(0, shape.separate === true ? 2 : 1),
     })),

@@ -38,7 +38,7 @@
       {@const accessibleName = `${formatLinkEnds(link)}: ${link.short}`}
       <button
         class={['nopan', { lost: link.loss === 100, bare: !label.hasText }]}
-        style="left:{label.x}px;top:{label.y}px"
+        style="left:{(label.left + label.right) / 2}px;top:{(label.top + label.bottom) / 2}px"
         title={accessibleName}
         aria-label={accessibleName}
         aria-pressed={lab.isPairSelected(link.from, link.to)}
@@ -59,7 +59,7 @@
 <style>
   button {
     position: absolute;
-    transform: translate(-50%, -50%) scale(var(--inverse));
+    transform: translate(-50%, -50%);
     display: flex;
     gap: 3px;
     align-items: center;

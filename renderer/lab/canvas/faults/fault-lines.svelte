@@ -2,7 +2,7 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import { buildFaultLinePaths } from './routes.ts';
+  import { formatArrowhead, formatRoundedPath } from '../paths.ts';
 
   // The arrows between nodes in the Cluster view that mark links with an injected fault, such as loss or delay.
   const lab = getLab();
@@ -12,11 +12,7 @@
 
 <Lines>
   {#each canvas.faultLines as { link, points } (link.key)}
-    {@const { line, arrowheads: heads } = buildFaultLinePaths(
-      points,
-      link.isBothWays,
-      arrowheadSize * canvas.contentScale,
-    )}
+    {@const line = formatRoundedPath(points)}
     {@const dropsAllPackets = link.loss === 100}
     <!-- Mouse only: keyboard users select the link by its label, which is a button, or in the side panel. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
@@ -29,7 +25,8 @@
     >
       <path class="hit" d={line} />
       <path class="line" d={line} />
-      <path class="heads" d={heads} />
+      <path class="heads" d={formatArrowhead(points, arrowheadSize)} />
+      {#if link.isBothWays}<path class="heads" d={formatArrowhead(points.toReversed(), arrowheadSize)} />{/if}
     </g>
   {/each}
 </Lines>

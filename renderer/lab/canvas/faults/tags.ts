@@ -5,11 +5,9 @@ import type { PartitionPicture } from '../sides/partition-picture.ts';
 
 /**
  * Returns the maximum number of faulty links for which the canvas draws all lines. With more, it draws only those of
- * one node, and each node shows its count. The limit is lower with several rows, because there is little room between
- * them.
+ * one node, and each node shows its count. The limit is lower with many nodes, which leave little room.
  */
-const getMaxLinesOnCanvas = ({ rowCentresY, linkRouting }: CanvasLayout): number =>
-  rowCentresY.length > 1 && linkRouting === undefined ? 2 : 5;
+const getMaxLinesOnCanvas = ({ positions }: CanvasLayout): number => (positions.size > 5 ? 2 : 5);
 
 /**
  * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second focused node is

@@ -3,7 +3,8 @@ import type { LogicalPortView, LogicalView } from '../../../../shared/model/logi
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { formatCountWithNoun } from '../../../lib/format.ts';
 import { networkWords } from '../../network/words.ts';
-import type { CanvasLayout, WorldPoint } from '../layout.ts';
+import type { BoxSize } from '../form.ts';
+import { getOutwardDirection, type PlacedNodes, type WorldPoint } from '../layout.ts';
 
 /** Whether the lab has a logical network, described by OVN's Northbound database. */
 export const hasLogicalNetwork = (view: LabView): boolean =>
@@ -12,7 +13,7 @@ export const hasLogicalNetwork = (view: LabView): boolean =>
   view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
 /**
- * A pill (a rounded label) below a node on the canvas. It shows one workload port, or the number of ports if they do
+ * A pill (a rounded label) at a node on the canvas. It shows one workload port, or the number of ports if they do
  * not fit.
  */
 export interface PortPillModel {
@@ -21,60 +22,35 @@ export interface PortPillModel {
   /** The port's address, or what is wrong with it. */
   readonly detail: string;
   readonly centre: WorldPoint;
+  /** The largest size that the pill may have. */
+  readonly size: BoxSize;
   /** Whether the port is down or its node is not running. */
   readonly isDown: boolean;
   /** The SVG path of the line from its node. */
   readonly connectorPath: string;
 }
 
-/**
- * Below the nodes, the canvas draws the arcs of the tunnels, then the ports, then a one-line summary of the logical
- * network. These are the distances from the bottom of the arcs to the centres of the latter two, in world units.
- */
-const offsetBelowArcs = { ports: 24, summary: 56 };
+/** Whether a port belongs to a workload on some node. In OVN, such a port has an empty type. */
+export const isBoundWorkloadPort = ({ node, type }: LogicalPortView): boolean => node !== null && type === '';
 
-/**
- * The height of the ports and the summary together, in world units. It is constant, so that a change of the logical
- * network never moves the nodes.
- */
-export const logicalLayerHeight = offsetBelowArcs.summary + 14;
-
-/** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
-const canDrawPorts = (layout: CanvasLayout): boolean =>
-  layout.rowCentresY.length <= 1 && (layout.baseForm === 'card' || layout.baseForm === 'small');
-
-/**
- * Returns the y coordinate of the summary. Ports do not scale with the zoom, so the summary stays at least one line of
- * text below them.
- * @param scale world units per CSS pixel
- */
-export const getLogicalSummaryY = (arcsBottomY: number, scale: number): number =>
-  arcsBottomY + Math.max(offsetBelowArcs.summary, offsetBelowArcs.ports + 22 * scale);
-
-/** The layout of the nodes under which the ports are drawn. */
-export interface PortLayoutContext {
-  readonly layout: CanvasLayout;
-  readonly positions: ReadonlyMap<string, WorldPoint>;
-  /** The y coordinate at which the tunnel arcs below the nodes end. */
-  readonly arcsBottomY: number;
-  isRunning(node: string): boolean;
-}
+const pillHeight = 22;
+/** The width at each end of a card's edge that is left for the lines of networks. */
+const cornerWidth = 16;
 
 /**
  * Builds the pills for the workload ports of each node, on any switch. A port on a node that is not running is shown as
  * down, because OVN keeps it bound and still reports it as up.
  */
 export function buildPortPills(
-  { layout, positions, arcsBottomY, isRunning }: PortLayoutContext,
+  { layout, positions }: PlacedNodes,
   logical: LogicalView,
+  isRunning: (node: string) => boolean,
 ): readonly PortPillModel[] {
-  if (!canDrawPorts(layout)) return [];
+  if (layout.portHeight === 0) return [];
   const downText = networkWords.states['node-down'];
   const maxPills = layout.baseForm === 'card' ? 2 : 1;
-  const y = arcsBottomY + offsetBelowArcs.ports;
   return [...positions].flatMap(([node, nodeCentre]) => {
-    // In OVN, the port of a workload has an empty type.
-    const nodePorts = logical.ports.filter((port) => port.node === node && port.type === '');
+    const nodePorts = logical.ports.filter((port) => port.node === node && isBoundWorkloadPort(port));
     const isDown = (port: LogicalPortView) => port.up === false || !isRunning(node);
     const downCount = nodePorts.filter(isDown).length;
     const pills =
@@ -91,17 +67,16 @@ export function buildPortPills(
             detail: isDown(port) ? downText : findFirstIpv4(port.addresses),
             isDown: isDown(port),
           }));
+    const pitch = Math.min(180, (layout.nodeSize.width - 2 * cornerWidth) / pills.length);
+    const size = { width: pitch - 4, height: pillHeight };
+    const distance = layout.nodeSize.height / 2 + layout.portHeight - pillHeight / 2;
+    const y = nodeCentre.y + getOutwardDirection(layout, nodeCentre) * distance;
     return pills.map((pill, index): PortPillModel => {
-      // The pills are centred below their node.
-      const x = nodeCentre.x + (index - (pills.length - 1) / 2) * getPortPillPitch(layout);
-      return { ...pill, key: `${node} ${index}`, centre: { x, y }, connectorPath: `M${x} ${nodeCentre.y}V${y}` };
+      const x = nodeCentre.x + (index - (pills.length - 1) / 2) * pitch;
+      return { ...pill, key: `${node} ${index}`, centre: { x, y }, size, connectorPath: `M${x} ${nodeCentre.y}V${y}` };
     });
   });
 }
-
-/** Returns the distance between two ports of a node, in world units. */
-export const getPortPillPitch = ({ baseForm, pitch }: CanvasLayout): number =>
-  Math.min(180, pitch.width / (baseForm === 'card' ? 2 : 1));
 
 /**
  * Summarises the logical network, e.g. `2 switches: ls0, web · 1 router: edge`. Names are dropped until the text fits

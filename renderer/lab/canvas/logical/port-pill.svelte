@@ -1,8 +1,7 @@
 <script lang="ts">
-  import { getCanvas } from '../canvas-state.svelte.ts';
   import type { WorldPoint } from '../layout.ts';
 
-  /** A workload port of OVN, drawn as a pill below its node in the Cluster view. */
+  /** A workload port of OVN, drawn as a pill at its node in the Cluster view. */
   interface Props {
     name: string;
     /** The text next to the name: an address or a problem. May be empty. */
@@ -16,15 +15,13 @@
     isStale?: boolean;
   }
   let { name, detail, centre, maxWidth, isDown = false, isStale = false }: Props = $props();
-  const canvas = getCanvas();
-  const maxWidthPx = $derived(maxWidth / canvas.contentScale);
 </script>
 
 <span
   class="pill"
   class:off={isDown}
   class:old={isStale}
-  style="left:{centre.x}px;top:{centre.y}px;max-width:{maxWidthPx}px"
+  style="left:{centre.x}px;top:{centre.y}px;max-width:{maxWidth}px"
   title="{name} {detail}"
 >
   {#if detail === ''}<span class="cut">{name}</span>{:else}<b class="cut">{name}</b><span class="cut">
@@ -35,16 +32,16 @@
 <style>
   .pill {
     position: absolute;
-    transform: translate(-50%, -50%) scale(var(--inverse));
+    transform: translate(-50%, -50%);
     display: flex;
     gap: 6px;
     align-items: center;
     height: 22px;
     padding: 0 8px;
-    border: 1px solid var(--edge);
+    border: 1px solid var(--line-2);
     border-radius: 11px;
     background: var(--surface);
-    font: 12px/16px var(--mono);
+    font: 11px/16px var(--mono);
     white-space: nowrap;
     pointer-events: none;
   }

@@ -2,42 +2,39 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { labWords } from '../../words.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
-  import { handleRovingKey, getTabStopKey } from '../roving.ts';
-  import { minZoomForLinkLabels } from './arrange.ts';
-  import { arrowLabelHeightPx } from './arrows.ts';
+  import { formatRectStyle } from '../rects.ts';
+  import { handleRovingKey } from '../roving.ts';
+  import { isArrowSelected, selectArrow } from './select-arrow.ts';
 
   // The labels of the replication arrows in the Cluster view, e.g. the mode and the lag. Each is a button that selects
-  // its link.
+  // its link. A link without room for a label is still listed in the side panel.
   const lab = getLab();
   const canvas = getCanvas();
-  const tabStopKey = $derived(
-    getTabStopKey(
-      canvas.replicationArrows.map(({ link }) => link.key),
-      lab.selectedLinkKey,
-    ),
+  const arrows = $derived(
+    canvas.replicationArrows.flatMap(({ label, ...arrow }) => (label === null ? [] : [{ ...arrow, label }])),
   );
+  const tabStop = $derived(arrows.find((arrow) => isArrowSelected(lab, arrow)) ?? arrows[0]);
 </script>
 
-<!-- At a zoom too small for the labels, the links are still listed in the side panel. -->
-{#if canvas.replicationArrows.length > 0 && canvas.zoom >= minZoomForLinkLabels}
+{#if arrows.length > 0}
   <div role="group" aria-label={labWords.replication.linksTitle}>
-    {#each canvas.replicationArrows as { link, label: labelBox } (link.key)}
+    {#each arrows as arrow (arrow.link.key)}
+      {@const { link, label } = arrow}
       <button
-        class={['link nopan', labelBox.placement, link.state, { odd: link.isDegraded }]}
-        style="left:{labelBox.x}px;top:{labelBox.y}px;width:{labelBox.width /
-          canvas.contentScale}px;height:{arrowLabelHeightPx}px"
+        class={['link nopan', link.state, { odd: link.isDegraded }]}
+        style="{formatRectStyle(label)};text-align:{label.align}"
         title={link.accessibleName}
         aria-label={link.accessibleName}
-        aria-pressed={lab.selectedLinkKey === link.key}
-        tabindex={tabStopKey === link.key ? 0 : -1}
+        aria-pressed={isArrowSelected(lab, arrow)}
+        tabindex={tabStop === arrow ? 0 : -1}
         onkeydown={handleRovingKey}
         onclick={(event) => {
           event.stopPropagation();
-          lab.selectLink(link.key);
+          selectArrow(lab, arrow);
         }}
       >
-        <b class="cut">{link.labelTitle}</b>
-        <span class="cut">{link.detail}</span>
+        <b class="cut">{label.title}</b>
+        <span class="cut">{label.detail}</span>
       </button>
     {/each}
   </div>
@@ -46,37 +43,29 @@
 <style>
   .link {
     position: absolute;
-    transform: scale(var(--inverse)) translateY(-50%);
-    transform-origin: 0 0;
     display: grid;
-    grid-template: 14px 14px / minmax(0, 1fr);
+    grid-template-columns: minmax(0, 1fr);
     align-content: center;
-    padding: 0 2px;
+    padding: 0 3px;
     border: 0;
     border-radius: var(--r-4);
     background: none;
-    color: var(--ink-3);
-    font: 11px/14px var(--sans);
-    text-align: left;
+    color: var(--ink-2);
+    font: var(--t-12) var(--sans);
     pointer-events: auto;
     cursor: pointer;
   }
-  .across {
-    align-content: space-between;
-    text-align: right;
-  }
   b {
-    color: var(--ink);
+    color: var(--accent);
   }
   .unknown b {
     color: var(--ink-3);
   }
   :is(.down, .ignored) b {
-    color: var(--ink-2);
+    color: var(--danger);
   }
   .odd span {
     color: var(--warn);
-    font-weight: var(--strong);
   }
   .link:hover b {
     text-decoration: underline;

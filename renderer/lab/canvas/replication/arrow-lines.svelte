@@ -2,48 +2,36 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import { buildArrowPaths } from './arrows.ts';
-  import type { ReplicationLink } from './links.ts';
+  import { formatArrowhead, formatRoundedPath } from '../paths.ts';
+  import { isArrowSelected, selectArrow } from './select-arrow.ts';
 
-  // The replication arrows in the Cluster view, from each source to its replicas.
-  const arrowHeadSize = 9;
+  // The replication arrows of the drawn database, from each source to its replicas.
   const lab = getLab();
   const canvas = getCanvas();
-  /**
-   * Arrows with a higher number are drawn later, on top. The arrows from one source share their first segment, which
-   * should look healthy if any of them is.
-   */
-  function getDrawingOrder({ key, state, synchronous }: ReplicationLink): number {
-    const isSelected = key === lab.selectedLinkKey;
-    if (isSelected) return 3;
-    if (synchronous) return 2;
-    return state === 'up' ? 1 : 0;
-  }
-  const arrows = $derived(
-    canvas.replicationArrows.toSorted((a, b) => getDrawingOrder(a.link) - getDrawingOrder(b.link)),
-  );
-  const isFaded = ({ from, to }: ReplicationLink): boolean =>
-    canvas.hoveredNode !== null && from !== canvas.hoveredNode && to !== canvas.hoveredNode;
 </script>
 
 <Lines>
-  {#each arrows as arrow (arrow.link.key)}
-    {@const { link } = arrow}
-    {@const { line, head } = buildArrowPaths(arrow, arrowHeadSize * canvas.contentScale)}
+  {#each canvas.replicationArrows as arrow (arrow.link.key)}
+    {@const { link, points, endsAtCut, cross, bracket } = arrow}
+    {@const headSize = link.synchronous ? 14 : 10}
+    {@const line = formatRoundedPath(points, endsAtCut ? 0 : headSize - 1)}
     <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
-      class={['arrow', link.state, { synchronous: link.synchronous, selected: lab.selectedLinkKey === link.key }]}
-      class:faded={isFaded(link)}
+      class={['arrow', link.state, { synchronous: link.synchronous, selected: isArrowSelected(lab, arrow) }]}
       onclick={(event) => {
         event.stopPropagation();
-        lab.selectLink(link.key);
+        selectArrow(lab, arrow);
       }}
     >
       <path class="hit" d={line} />
-      <path class="ground" d={line} />
       <path class="line" d={line} />
-      <path class="head" d={head} />
+      {#if !endsAtCut}<path class="head" d={formatArrowhead(points, headSize)} />{/if}
+      {#if bracket !== null}<path d={formatRoundedPath(bracket)} />{/if}
+      {#if cross !== null}
+        <circle cx={cross.x} cy={cross.y} r="8" />
+        <path d="M{cross.x - 3} {cross.y - 3}l6 6m0 -6l-6 6" />
+      {/if}
     </g>
   {/each}
 </Lines>
@@ -53,45 +41,35 @@
     pointer-events: stroke;
     cursor: pointer;
     stroke: currentColor;
-    stroke-linejoin: round;
-    color: var(--edge);
+    color: var(--accent);
   }
   .hit {
     stroke: transparent;
     stroke-width: 12;
   }
-  /* Hides the dashes of a link that runs along this one. */
-  .ground {
-    stroke: var(--sunken);
-    stroke-width: 2;
+  .arrow:hover .hit,
+  .selected .hit {
+    stroke: currentColor;
+    stroke-opacity: 0.16;
   }
   .head {
-    fill: var(--sunken);
+    fill: currentColor;
+    stroke: none;
   }
-  .synchronous {
-    color: var(--ink-2);
+  circle {
+    fill: var(--surface);
   }
   .synchronous .line {
-    stroke-width: 3;
+    stroke-width: 4;
   }
-  .synchronous .head {
-    fill: currentColor;
-  }
-  .unknown .line {
-    stroke-dasharray: 6 4;
+  .unknown {
+    color: var(--edge);
   }
   .down,
   .ignored {
-    color: var(--edge);
+    color: var(--danger-line);
   }
-  :is(.down, .ignored) .line {
-    stroke-dasharray: 4 4;
-  }
-  .arrow:hover,
-  .arrow.selected {
-    color: var(--accent);
-  }
-  .faded {
-    opacity: 0.4;
+  .arrow:not(.up) .line {
+    stroke-dasharray: 6 5;
   }
 </style>

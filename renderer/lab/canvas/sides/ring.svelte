@@ -64,7 +64,7 @@
   <path class="links" class:dense={workingPairs.length > 40} d={buildPath(workingPairs)} />
   <path class="focused" d={buildPath(workingPairs.filter((pair) => pair.includes(focusedNode)))} />
 </Lines>
-<div class="title" role="group" aria-label={words.ringTitle} style:width="{canvas.layout.bounds.width - 32}px">
+<div class="title" role="group" aria-label={words.ringTitle} style:width="{canvas.layout.bounds.right - 32}px">
   <p class="cut dim" title="{words.ringTitle} {note}"><b>{words.ringTitle}</b> {note}</p>
   <p class="cut sub t12" title={forecastText}>{forecastText}</p>
 </div>

@@ -5,8 +5,9 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { getSideName } from '../../links/sides.ts';
   import { labWords } from '../../words.ts';
-  import type { PartitionZone } from '../layout.ts';
-  import { sideFooterHeights } from './arrange.ts';
+  import type { SideArea } from '../layout.ts';
+  import { sideFooterHeights } from '../arrange/rows.ts';
+  import { formatRectStyle } from '../rects.ts';
   import { describeClientResults } from './client-results.ts';
   import { partitionWords as words } from './words.ts';
 
@@ -15,12 +16,12 @@
    * write and read: as measured by Keep writing if that has a result, otherwise as forecast.
    */
   interface Props {
-    zone: PartitionZone;
+    area: SideArea;
     index: number;
     /** The Keep writing client on this side, or null if there is none. */
     client: WritingClient | null;
   }
-  let { zone, index, client }: Props = $props();
+  let { area, index, client }: Props = $props();
   const lab = getLab();
 
   const title = $derived(labWords.links.sideTitle(getSideName(index)));
@@ -28,7 +29,7 @@
     lab.view === null ? undefined : findForecastDatabase(lab.view, lab.recipe?.drills?.database),
   );
   const forecast = $derived(
-    lab.view === null || database === undefined ? null : forecastPartitionSide(lab.view, database, zone.nodes),
+    lab.view === null || database === undefined ? null : forecastPartitionSide(lab.view, database, area.nodes),
   );
   const measured = $derived(client === null ? null : describeClientResults(client));
   const abilities = $derived(measured ?? forecast);
@@ -37,20 +38,15 @@
   );
 </script>
 
-<div
-  class="frame"
-  role="group"
-  aria-label={title}
-  style="left:{zone.left}px;top:{zone.top}px;width:{zone.right - zone.left}px;height:{zone.bottom - zone.top}px"
->
+<div class="frame" role="group" aria-label={title} style={formatRectStyle(area)}>
   <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.roleSummary}>{forecast?.roleSummary}</span></p>
   {#if abilities !== null}
-    <div class="client" style:height="{zone.footerHeight}px">
+    <div class="client" style:height="{area.footerHeight}px">
       <p class="dim t12 cut" title={resultOriginText}>{resultOriginText}</p>
       {#each [abilities.writes, abilities.reads] as { mark, text, reason: why }, position (position)}
         <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
           <Mark kind={mark} size={14} /><b class="cut">{text}</b>
-          {#if why !== '' && zone.footerHeight === sideFooterHeights.withReasons}<span class="sub t12 cut">
+          {#if why !== '' && area.footerHeight === sideFooterHeights.roomy}<span class="sub t12 cut">
               {why}
             </span>{/if}
         </div>
@@ -74,7 +70,7 @@
     display: flex;
     align-items: baseline;
     gap: 8px;
-    padding: 12px 16px 0;
+    padding: 9px 16px 0;
   }
   .title b {
     flex: none;

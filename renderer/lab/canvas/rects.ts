@@ -1,5 +1,5 @@
-import type { BoxSize } from '../form.ts';
-import type { WorldPoint } from '../layout.ts';
+import type { BoxSize } from './form.ts';
+import type { WorldPoint } from './layout.ts';
 
 /** A rectangle on the canvas, in world units (pixels at a zoom of 100 %). */
 export interface WorldRect {
@@ -32,3 +32,15 @@ export function getBoundingRect(points: readonly WorldPoint[], margin: BoxSize =
 export function isOverlapping(a: WorldRect, b: WorldRect): boolean {
   return a.left < b.right - 0.5 && b.left < a.right - 0.5 && a.top < b.bottom - 0.5 && b.top < a.bottom - 0.5;
 }
+
+/** Whether a rectangle lies within another one. */
+export const isInside = (inner: WorldRect, outer: WorldRect): boolean =>
+  inner.left >= outer.left && inner.right <= outer.right && inner.top >= outer.top && inner.bottom <= outer.bottom;
+
+/** Whether a rectangle overlaps none of the others. */
+export const isClearOf = (rect: WorldRect, others: readonly WorldRect[]): boolean =>
+  !others.some((other) => isOverlapping(rect, other));
+
+/** Returns the inline style that places an absolutely positioned element on a rectangle. */
+export const formatRectStyle = ({ left, top, right, bottom }: WorldRect): string =>
+  `left:${left}px;top:${top}px;width:${right - left}px;height:${bottom - top}px`;

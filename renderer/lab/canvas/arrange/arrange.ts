@@ -1,0 +1,56 @@
+import { isCardForm, listAllowedForms, type BoxSize, type NodeForm } from '../form.ts';
+import type { CanvasLayout } from '../layout.ts';
+import type { Arrangement, LayoutRequest } from './request.ts';
+import { arrangeInRing } from './ring.ts';
+import { arrangeInRows } from './rows.ts';
+
+/**
+ * Arranges the nodes by side, zone and name, so that they fill the screen with as much detail as it allows. If space is
+ * short, it gives up, in this order: the cards, the lower layer, the nodes' names, the frames of zones, and the picture
+ * of a partition. Only then is the layout larger than the screen.
+ */
+export function arrangeNodes(request: LayoutRequest, screen: BoxSize): CanvasLayout {
+  const { partition = null, groups = [] } = request;
+  const layout = partition?.kind === 'ring' ? arrangeInRing(partition, screen) : findFittingRows(request, screen);
+  if (layout !== null) return layout;
+  if (groups.length > 0) return arrangeNodes({ ...request, groups: [] }, screen);
+  if (partition !== null) return arrangeNodes({ ...request, partition: null }, screen);
+  return arrangeNodes(request, { width: screen.width + 96, height: screen.height + 24 });
+}
+
+function findFittingRows(request: LayoutRequest, screen: BoxSize): CanvasLayout | null {
+  const forms = listAllowedForms(request.nodes.length);
+  const findLayout = (variant: LayoutRequest, allowedForms: readonly NodeForm[]) => {
+    for (const arrangement of allowedForms.flatMap((form) => listArrangements(variant, form))) {
+      const layout = arrangeInRows(variant, arrangement, screen);
+      if (layout !== null) return layout;
+    }
+    return null;
+  };
+  if (request.partition) return findLayout({ ...request, lowerLayerHeight: null, hasPorts: false }, forms);
+  const formsWithNames = forms.filter((form) => form !== 'cell');
+  return findLayout(request, formsWithNames) ?? findLayout({ ...request, lowerLayerHeight: null }, forms);
+}
+
+/** Up to this number of nodes, tiles with an arrow each say more than a grid of cards with a counted arrow. */
+const maxNodesInTwoRows = 12;
+
+/** Lists the arrangements of one form, best first. */
+function listArrangements({ nodes, groups = [], partition }: LayoutRequest, form: NodeForm): readonly Arrangement[] {
+  const count = nodes.length;
+  const canBeDirect = count <= 3 && groups.length === 0 && !partition && form !== 'cell';
+  const direct: Arrangement = { form, rowCount: count === 3 ? 2 : 1, isDirect: true, density: 'roomy' };
+  const idealRowCount = Math.sqrt(count / 1.5);
+  const gridRowCounts = Array.from({ length: Math.max(0, count - 2) }, (_, index) => index + 3).sort(
+    (a, b) => Math.abs(a - idealRowCount) - Math.abs(b - idealRowCount),
+  );
+  const rowCounts = [2, 1, ...(isCardForm(form) && count <= maxNodesInTwoRows ? [] : gridRowCounts)];
+  const build = (rowCount: number, density: Arrangement['density']) => ({ form, rowCount, isDirect: false, density });
+  // The forecasts of zones are worth more than the details on a card.
+  const allowsTight = !isCardForm(form) || (form === 'small' && groups.length === 0 && count <= 3);
+  return [
+    ...(canBeDirect ? [direct] : []),
+    ...rowCounts.flatMap((rowCount) => [build(rowCount, 'roomy'), build(rowCount, 'compact')]),
+    ...(allowsTight ? rowCounts.map((rowCount) => build(rowCount, 'tight')) : []),
+  ];
+}

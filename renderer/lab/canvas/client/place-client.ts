@@ -1,0 +1,84 @@
+import type { BoxSize } from '../form.ts';
+import { getOutwardDirection, listFrameBorders, type PlacedNodes, type WorldPoint } from '../layout.ts';
+import type { LabelledLine, OccupiedAreas } from '../occupied.ts';
+import { getSegmentRects, type OrthogonalPath } from '../paths.ts';
+import { getCentredRect, isClearOf, isInside, type WorldRect } from '../rects.ts';
+
+/** The box of a client on the canvas (`label`), and the line from there to its server. */
+export interface PlacedClient extends LabelledLine {
+  readonly label: WorldRect;
+  /** Whether the box only has room for one word. */
+  readonly isCompact: boolean;
+}
+
+const sizes = { full: { width: 172, height: 44 }, compact: { width: 78, height: 22 } };
+const minLineLength = 12;
+
+/** The offsets from a client's preferred position at which it may stand, nearest first. */
+const offsets = Array.from({ length: 41 * 61 }, (_, index) => ({
+  x: ((index % 41) - 20) * 16,
+  y: (Math.floor(index / 41) - 30) * 6,
+})).sort((a, b) => Math.hypot(a.x, a.y) - Math.hypot(b.x, b.y));
+
+/**
+ * Places a client in free space, so that switching it on moves no node: inside a triangle, above a pair, or else near
+ * its server and on that server's side of a partition. Returns null if there is no room.
+ */
+export const placeClient = (server: string, placed: PlacedNodes, occupied: OccupiedAreas): PlacedClient | null =>
+  findSpot(server, placed, occupied, sizes.full) ?? findSpot(server, placed, occupied, sizes.compact);
+
+function findSpot(
+  server: string,
+  { layout, positions }: PlacedNodes,
+  occupied: OccupiedAreas,
+  clientSize: BoxSize,
+): PlacedClient | null {
+  const centre = positions.get(server);
+  if (centre === undefined || layout.shape === 'ring') return null;
+  const { channel, nodeSize, bounds } = layout;
+  const preferred =
+    layout.shape === 'direct'
+      ? { x: bounds.right / 2, y: (channel.top + channel.bottom) / 2 }
+      : {
+          x: centre.x + nodeSize.width / 4,
+          y: centre.y - getOutwardDirection(layout, centre) * (nodeSize.height / 2 + 52),
+        };
+  const area = layout.sides.find(({ nodes }) => nodes.includes(server)) ?? bounds;
+  const drawn = [...occupied.nodes, ...occupied.texts, ...occupied.lines];
+  const obstacles = [...drawn, ...listFrameBorders(layout)];
+  for (const offset of offsets) {
+    const spot = { x: Math.round(preferred.x + offset.x), y: Math.round(preferred.y + offset.y) };
+    const padded = getCentredRect(spot, { width: clientSize.width + 8, height: clientSize.height + 6 });
+    if (!isInside(padded, area) || !isClearOf(padded, obstacles)) continue;
+    const points = listClientPaths(spot, clientSize, getCentredRect(centre, nodeSize)).find((path) =>
+      getSegmentRects(path).every((segment) => isClearOf(segment, drawn)),
+    );
+    if (points !== undefined)
+      return { points, label: getCentredRect(spot, clientSize), isCompact: clientSize === sizes.compact };
+  }
+  return null;
+}
+
+/** Lists the straight and L-shaped lines from a client to a node. */
+function listClientPaths(spot: WorldPoint, clientSize: BoxSize, node: WorldRect): readonly OrthogonalPath[] {
+  const client = getCentredRect(spot, clientSize);
+  if (spot.y > node.top && spot.y < node.bottom) {
+    const [startX, endX] = spot.x < node.left ? [client.right, node.left] : [client.left, node.right];
+    // Only the line with the node's name belongs to no database.
+    const fits = Math.abs(endX - startX) >= minLineLength && spot.y > node.top + 6 && spot.y < node.top + 28;
+    return fits ? [[startX, endX].map((x) => ({ x, y: spot.y }))] : [];
+  }
+  const [startY, endY] = spot.y <= node.top ? [client.bottom, node.top] : [client.top, node.bottom];
+  const inset = (node.right - node.left) / 8;
+  return [spot.x, node.left + inset, node.right - inset]
+    .filter((x) => x >= node.left + inset && x <= node.right - inset && Math.abs(endY - spot.y) >= minLineLength)
+    .sort((a, b) => Math.abs(a - spot.x) - Math.abs(b - spot.x))
+    .flatMap((x): OrthogonalPath[] => {
+      const overhang = Math.abs(x - spot.x) - clientSize.width / 2;
+      const tip = { x, y: endY };
+      if (overhang >= minLineLength)
+        return [[{ x: x < spot.x ? client.left : client.right, y: spot.y }, { x, y: spot.y }, tip]];
+      const avoidsRoundEnd = overhang <= -clientSize.height / 2;
+      return avoidsRoundEnd && Math.abs(endY - startY) >= minLineLength ? [[{ x, y: startY }, tip]] : [];
+    });
+}

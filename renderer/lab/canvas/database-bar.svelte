@@ -1,0 +1,118 @@
+<script lang="ts">
+  import { advisePlacement } from '../../../shared/verdict/placement.ts';
+  import Glyph from '../../parts/glyph.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import { listVirtualIpAddresses } from './addresses.ts';
+  import { barHeightPx, getCanvas } from './canvas-state.svelte.ts';
+  import { describeReplication } from './replication/caption.ts';
+  import Segments from './segments.svelte';
+  import { canvasWords as words } from './words.ts';
+  import { findLatencyGap } from './zones/latencies.ts';
+
+  // The bar above the nodes. It chooses the drawn database, and says how that replicates and where its replicas should
+  // be. It also lists what has no place in the drawing: addresses on no node, and latencies between distant frames.
+  const lab = getLab();
+  const canvas = getCanvas();
+
+  const databases = $derived(lab.view?.databases ?? []);
+  const drawn = $derived(lab.drawnDatabase);
+  const caption = $derived(drawn === undefined ? '' : describeReplication(drawn, canvas.drawnLinks));
+  const advice = $derived(
+    lab.view === null || canvas.partitionPicture !== null ? undefined : advisePlacement(lab.view)?.advice,
+  );
+  const unassignedAddresses = $derived(
+    lab.view === null ? [] : listVirtualIpAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
+  );
+  const latencies = $derived(
+    canvas.zoneLatencies
+      .filter((latency) => findLatencyGap(latency, canvas.layout) === null)
+      .map(({ from, to, links }) => words.zones.link(from, to, links[0].short))
+      .join(' · '),
+  );
+</script>
+
+<div class="database-bar t12" style:height="{barHeightPx}px">
+  {#if drawn !== undefined && databases.length > 1}
+    <Segments name={words.drawnDatabase}>
+      {#each databases as { id, short } (id)}
+        <button aria-pressed={id === drawn.id} onclick={() => lab.drawDatabase(id)}>{short}</button>
+      {/each}
+    </Segments>
+  {:else if drawn !== undefined}<b>{drawn.title}</b>{/if}
+  <p class="method text sub" class:secondary={advice !== undefined} title={caption}>{caption}</p>
+  {#each unassignedAddresses as { name, address, isKnown } (name)}
+    <p class="unassigned" class:unknown={!isKnown}>
+      <Glyph kind={isKnown ? 'gone' : 'unknown'} size={12} />
+      <span class="cut">
+        {name}
+        {address}
+        {isKnown ? labWords.entities.onNoNode : labWords.entities.locationUnknown}
+      </span>
+    </p>
+  {/each}
+  {#if latencies !== ''}<p class="text c-warn" title={latencies}>{latencies}</p>{/if}
+  {#if advice !== undefined}<p class="advice text" title={advice}>{advice}</p>{/if}
+</div>
+
+<style>
+  .database-bar {
+    position: absolute;
+    z-index: 6;
+    inset: 0 16px auto;
+    display: flex;
+    gap: 12px;
+    align-items: center;
+    padding-top: 6px;
+    pointer-events: none;
+  }
+  .database-bar > :global(*) {
+    pointer-events: auto;
+  }
+  .database-bar button[aria-pressed='true'] {
+    background: var(--accent-soft);
+    color: var(--accent);
+  }
+  b {
+    flex: none;
+    font-size: 13px;
+  }
+  .text {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+    background: var(--sunken);
+  }
+  .advice {
+    margin-left: auto;
+    text-align: right;
+  }
+  .unassigned {
+    display: flex;
+    gap: 4px;
+    align-items: center;
+    min-width: 0;
+    padding: 0 8px;
+    border: 1px dashed var(--warn-line);
+    border-radius: 8px;
+    background: var(--warn-soft);
+    color: var(--warn);
+  }
+  .unknown {
+    border-color: var(--edge);
+    background: var(--sunken);
+    color: var(--ink-2);
+  }
+  @container canvas (max-width: 860px) {
+    .secondary {
+      display: none;
+    }
+  }
+  @container canvas (max-width: 480px) {
+    .method {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,61 @@
+<script lang="ts">
+  import { capitaliseFirstLetter } from '../../lib/format.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { hasLogicalNetwork } from './logical/logical.ts';
+  import LogicalSummary from './logical/summary.svelte';
+  import { listBusNetworks } from './wires.ts';
+  import { canvasWords } from './words.ts';
+
+  // The lab's networks and tunnels in words, beside the controls of the canvas. Their layers draw them.
+  const lab = getLab();
+  const tunnels = $derived(lab.view?.tunnels ?? []);
+  const tunnelSummary = $derived.by(() => {
+    const [first] = tunnels;
+    const upCount = tunnels.filter(({ state }) => state === 'up').length;
+    return first === undefined
+      ? []
+      : [canvasWords.tunnels.summary(capitaliseFirstLetter(first.type), upCount, tunnels.length)];
+  });
+  const networks = $derived(listBusNetworks(lab.view?.networks ?? []).map(({ title, subnet }) => `${title} ${subnet}`));
+  const showsLogicalNetwork = $derived(
+    lab.layers.logical && lab.view !== null && lab.view.concealed !== true && hasLogicalNetwork(lab.view),
+  );
+</script>
+
+<div class="footnote dim t12">
+  <p class="cut" title={[...networks, ...tunnelSummary].join(' · ')}>
+    {#each [...networks, ...tunnelSummary] as text, index (index)}<span>{text}</span>{/each}
+  </p>
+  {#if showsLogicalNetwork}<LogicalSummary />{/if}
+</div>
+
+<style>
+  .footnote {
+    container: footnote / inline-size;
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    align-items: end;
+    justify-content: center;
+    height: 28px;
+  }
+  .footnote > :global(p) {
+    flex: none;
+    max-width: 100%;
+    background: var(--sunken);
+    pointer-events: auto;
+  }
+  span + span {
+    margin-left: 16px;
+  }
+  @container footnote (max-width: 380px) {
+    span:not(:last-child) {
+      display: none;
+    }
+  }
+  @container footnote (max-width: 200px) {
+    .footnote > :global(p) {
+      display: none !important;
+    }
+  }
+</style>

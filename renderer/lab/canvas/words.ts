@@ -1,0 +1,39 @@
+import { formatCountWithNoun } from '../../lib/format.ts';
+
+/** The texts of the Cluster view about zones, clients and tunnels. */
+export const canvasWords = {
+  drawnDatabase: 'Database to draw',
+  zones: {
+    frameName: { zone: (name: string) => `Zone ${name}`, host: (name: string) => `Host ${name}` },
+    nodeShare: (count: number, total: number) => `${count} of ${total} nodes`,
+    voteShare: (count: number, total: number, database: string | null) =>
+      `${count} of ${formatCountWithNoun(total, database === null ? 'vote' : `${database} vote`)}`,
+    canLose: (name: string) => `Can lose ${name}`,
+    writesStop: (name: string) => `If ${name} fails, writes stop`,
+    writesMayStop: (name: string) => `If ${name} fails, writes may stop`,
+    isDown: (name: string) => `${name} is down`,
+    noNodeRuns: 'None of its nodes is running.',
+    isUnreachable: (name: string) => `${name} does not respond`,
+    noForecast: 'No forecast',
+    needsWrites: 'It appears once clients can write.',
+    remainingVotes: (database: string, count: number, total: number, needed: number) =>
+      `${database} would keep ${count} of ${formatCountWithNoun(total, 'vote')}, and needs ${needed}.`,
+    writesContinue: 'Clients could still write.',
+    promotionByHand: 'No replica is promoted automatically.',
+    eachWay: 'each way',
+    link: (from: string, to: string, effect: string) => `${from} ↔ ${to}: ${effect}`,
+  },
+  client: {
+    title: (node: string) => `Client on ${node}`,
+    shortTitle: 'Client',
+    writesTo: (client: string, server: string) => `${client}, writes to ${server}`,
+    latency: (ms: number) => `${ms < 1 ? '< 1' : ms} ms per write`,
+    failing: 'writes fail',
+    waiting: 'waiting',
+  },
+  tunnels: {
+    summary: (type: string, upCount: number, total: number) =>
+      `${type}: ${upCount.toLocaleString('en')} of ${formatCountWithNoun(total, 'tunnel')} up`,
+    states: { half: 'one end', down: 'down', unknown: 'unknown' },
+  },
+} as const;
