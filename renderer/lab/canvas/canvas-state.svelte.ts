@@ -13,10 +13,10 @@ import { routeLinks, type LinkRoute, type LinkToRoute } from './faults/routes.ts
 import { selectDrawnLinks } from './faults/tags.ts';
 import { chooseNodeForm, type NodeForm, type BoxSize } from './form.ts';
 import { shouldDrawEntities } from './layers.ts';
-import { applyCustomPositions, listNodeRects, type CanvasLayout, type WorldPoint } from './layout.ts';
+import { applyCustomPositions, listNodeRects, type CanvasLayout } from './layout.ts';
 import { buildPortPills, hasLogicalNetwork, isBoundWorkloadPort, type PortPillModel } from './logical/logical.ts';
 import { getLayoutAreas, occupyLines, type OccupiedAreas } from './occupied.ts';
-import { getCentredRect } from './rects.ts';
+import { getCentredRect, type WorldPoint } from './rects.ts';
 import { routeReplicationArrows, type ReplicationArrow } from './replication/arrows.ts';
 import { listDrawnLinks, type DrawnLink } from './replication/drawn-links.ts';
 import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/partition-picture.ts';
@@ -112,7 +112,9 @@ export class CanvasState {
     this.faultLines = $derived(routeLinks(this.#listDrawnFaults(), this, withArrows));
     const withFaults = $derived(occupyLines(withArrows, this.faultLines));
     this.tunnelLines = $derived(routeLinks(this.#listDrawnTunnels(), this, withFaults));
-    this.occupied = $derived(occupyLines(withFaults, this.tunnelLines));
+    // The search for a client's place is the costliest step, so it only runs if something has moved.
+    const occupiedJson = $derived(JSON.stringify(occupyLines(withFaults, this.tunnelLines)));
+    this.occupied = $derived(JSON.parse(occupiedJson) as OccupiedAreas);
   }
 
   #buildLayoutRequest(): LayoutRequest {

@@ -67,7 +67,9 @@
   </ZoomButtons>
   <Popover.Root>
     <Segments name={words.title}>
-      <Popover.Trigger><Icon icon={Layers} size={14} />{words.title}</Popover.Trigger>
+      <Popover.Trigger aria-label={words.title}>
+        <Icon icon={Layers} size={14} /><span class="title">{words.title}</span>
+      </Popover.Trigger>
     </Segments>
     <Popover.Portal>
       <Popover.Content
@@ -118,7 +120,6 @@
     bottom: 12px;
     left: 16px;
     display: flex;
-    flex-wrap: wrap-reverse;
     right: 16px;
     gap: 8px;
     pointer-events: none;
@@ -155,5 +156,11 @@
   }
   i.down {
     border-top: 1.5px dashed var(--danger-line);
+  }
+  /* A second row of controls would cover the nodes. */
+  @container canvas (max-width: 500px) {
+    .title {
+      display: none;
+    }
   }
 </style>

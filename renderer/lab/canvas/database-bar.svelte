@@ -85,6 +85,10 @@
     overflow: hidden;
     background: var(--sunken);
   }
+  .secondary {
+    flex: none;
+    max-width: 30%;
+  }
   .advice {
     margin-left: auto;
     text-align: right;

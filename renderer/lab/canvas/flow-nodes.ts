@@ -1,7 +1,7 @@
 import type { Node } from '@xyflow/svelte';
 import type { NodeCardModel } from './card.ts';
 import type { BoxSize } from './form.ts';
-import type { WorldPoint } from './layout.ts';
+import type { WorldPoint } from './rects.ts';
 
 /** A node of the lab as a node of xyflow, the library that draws the canvas. */
 export type CardNode = Node<{ card: NodeCardModel }>;

@@ -1,11 +1,5 @@
 import type { BoxSize, NodeForm } from './form.ts';
-import { getCentredRect, type WorldRect } from './rects.ts';
-
-/** A point on the canvas in world units (pixels at a zoom of 100 %). A node's position is its centre. */
-export interface WorldPoint {
-  readonly x: number;
-  readonly y: number;
-}
+import { getCentredRect, type WorldPoint, type WorldRect } from './rects.ts';
 
 /** An area with nodes. If it is framed, it has texts above and below them, and otherwise both heights are 0. */
 export interface NodeArea extends WorldRect {
@@ -58,6 +52,9 @@ export interface PlacedNodes {
   readonly layout: CanvasLayout;
   readonly positions: ReadonlyMap<string, WorldPoint>;
 }
+
+/** The distance between the lines of two networks, in world units. */
+export const busPitch = 10;
 
 /** Moved nodes snap to this grid, in world units. */
 export const gridStep = 16;

@@ -1,4 +1,4 @@
-import type { WorldPoint } from './layout.ts';
+import type { WorldPoint } from './rects.ts';
 
 /** The direction of an arrow key. */
 export type ArrowDirection = 'left' | 'right' | 'up' | 'down';

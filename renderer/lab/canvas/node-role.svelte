@@ -1,6 +1,7 @@
 <script lang="ts">
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { getReplicaFill, getRoleGlyph, type CardRole } from './role.ts';
   import NodeField from './node-field.svelte';
@@ -18,6 +19,10 @@
   const lab = getLab();
   const canvas = getCanvas();
   const databaseId = $derived(role.databaseId);
+  const isWide = $derived(canvas.nodeForm === 'card' && lab.view?.databases.length === 1);
+  const roleText = $derived(
+    isWide && role.kind === 'spare' ? labWords.replication.withoutCopy(role.roleName) : role.roleName,
+  );
 
   function onclick(event: MouseEvent): void {
     event.stopPropagation();
@@ -31,7 +36,7 @@
   of="role"
   tone={role.tone}
   name={role.databaseShortTitle}
-  word={showsRoleName ? role.roleName : undefined}
+  word={showsRoleName ? roleText : undefined}
   fill={lab.drawnDatabase?.id === databaseId ? getReplicaFill(role) : null}
   isSelected={lab.selectedDatabaseId === databaseId && lab.selectedNodes.includes(node)}
   tabindex={-1}

@@ -1,5 +1,4 @@
-import type { WorldPoint } from './layout.ts';
-import { getBoundingRect, type WorldRect } from './rects.ts';
+import { getBoundingRect, type WorldRect, type WorldPoint } from './rects.ts';
 
 /** A line on the canvas whose segments are all horizontal or vertical. */
 export type OrthogonalPath = readonly WorldPoint[];

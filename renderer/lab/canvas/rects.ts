@@ -1,5 +1,10 @@
 import type { BoxSize } from './form.ts';
-import type { WorldPoint } from './layout.ts';
+
+/** A point on the canvas in world units (pixels at a zoom of 100 %). A node's position is its centre. */
+export interface WorldPoint {
+  readonly x: number;
+  readonly y: number;
+}
 
 /** A rectangle on the canvas, in world units (pixels at a zoom of 100 %). */
 export interface WorldRect {

@@ -1,6 +1,5 @@
 import type { NetworkView, TunnelView } from '../../../shared/model/lab-network.ts';
-import { busPitch } from './arrange/rows.ts';
-import { getOutwardDirection, type PlacedNodes } from './layout.ts';
+import { busPitch, getOutwardDirection, type PlacedNodes } from './layout.ts';
 import type { OrthogonalPath } from './paths.ts';
 
 /** A network as lines (a *bus*) along the outer edges of the rows, which leaves the channel to replication. */

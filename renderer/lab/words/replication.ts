@@ -16,6 +16,8 @@ export const replicationWords = {
     lag: (amount: string) => `${amount} behind`,
     entriesBehind: (count: number, isUpperBound: boolean) =>
       `${isUpperBound ? '≤ ' : ''}${count} ${plural(count, 'entry', 'entries')} behind`,
+    linkDown: 'link down',
+    withoutCopy: (role: string) => `${role}, no copy`,
     notReplicating: 'not replicating',
     followerTitles: {
       voter: { long: 'voting replica', short: 'voting' },

@@ -20,8 +20,12 @@ export function arrangeNodes(request: LayoutRequest, screen: BoxSize): CanvasLay
 
 function findFittingRows(request: LayoutRequest, screen: BoxSize): CanvasLayout | null {
   const forms = listAllowedForms(request.nodes.length);
+  // A single row of zones would have to wrap as soon as the incident card takes some of the width.
+  const hasZones = (request.groups?.length ?? 0) > 0;
+  const isPreferred = ({ form, rowCount }: Arrangement) => hasZones && isCardForm(form) && rowCount === 2;
   const findLayout = (variant: LayoutRequest, allowedForms: readonly NodeForm[]) => {
-    for (const arrangement of allowedForms.flatMap((form) => listArrangements(variant, form))) {
+    const arrangements = allowedForms.flatMap((form) => listArrangements(variant, form));
+    for (const arrangement of arrangements.sort((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)))) {
       const layout = arrangeInRows(variant, arrangement, screen);
       if (layout !== null) return layout;
     }

@@ -1,6 +1,6 @@
 import { listAllowedForms, minWidthByForm, sizeByForm, type BoxSize } from '../form.ts';
-import type { CanvasLayout, WorldPoint } from '../layout.ts';
-import { getCentredRect, isClearOf } from '../rects.ts';
+import type { CanvasLayout } from '../layout.ts';
+import { getCentredRect, isClearOf, type WorldPoint } from '../rects.ts';
 import type { PartitionPicture } from '../sides/partition-picture.ts';
 import { sideMargin } from './columns.ts';
 

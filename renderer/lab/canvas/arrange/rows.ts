@@ -1,5 +1,5 @@
 import { sizeByForm, type BoxSize } from '../form.ts';
-import type { CanvasLayout } from '../layout.ts';
+import { busPitch, type CanvasLayout } from '../layout.ts';
 import { planColumns, sideMargin } from './columns.ts';
 import type { Arrangement, LayoutRequest } from './request.ts';
 
@@ -7,8 +7,6 @@ import type { Arrangement, LayoutRequest } from './request.ts';
 export const sideFooterHeights = { roomy: 116, compact: 72, tight: 72 };
 /** The height of a zone's footer, which forecasts its loss and, if there is room, gives the reason. */
 export const zoneFooterHeights = { roomy: 66, compact: 30, tight: 0 };
-/** The distance between the lines of two networks, in world units. */
-export const busPitch = 10;
 
 const verticalMargin = 4;
 const minRowGap = 9;

@@ -1,8 +1,9 @@
 import type { BoxSize } from '../form.ts';
-import { getOutwardDirection, listFrameBorders, type PlacedNodes, type WorldPoint } from '../layout.ts';
+import { getOutwardDirection, listFrameBorders, type PlacedNodes } from '../layout.ts';
 import type { LabelledLine, OccupiedAreas } from '../occupied.ts';
 import { getSegmentRects, type OrthogonalPath } from '../paths.ts';
-import { getCentredRect, isClearOf, isInside, type WorldRect } from '../rects.ts';
+import { getCentredRect, isClearOf, isInside, type WorldRect, type WorldPoint } from '../rects.ts';
+import { bracketHeight } from '../replication/arrow-paths.ts';
 
 /** The box of a client on the canvas (`label`), and the line from there to its server. */
 export interface PlacedClient extends LabelledLine {
@@ -45,7 +46,9 @@ function findSpot(
         };
   const area = layout.sides.find(({ nodes }) => nodes.includes(server)) ?? bounds;
   const drawn = [...occupied.nodes, ...occupied.texts, ...occupied.lines];
-  const obstacles = [...drawn, ...listFrameBorders(layout)];
+  const brackets =
+    layout.rowCentresY.length > 2 ? [{ ...bounds, top: channel.bottom - bracketHeight, bottom: channel.bottom }] : [];
+  const obstacles = [...drawn, ...brackets, ...listFrameBorders(layout)];
   for (const offset of offsets) {
     const spot = { x: Math.round(preferred.x + offset.x), y: Math.round(preferred.y + offset.y) };
     const padded = getCentredRect(spot, { width: clientSize.width + 8, height: clientSize.height + 6 });

@@ -1,7 +1,6 @@
 import type { BoxSize } from '../form.ts';
-import type { WorldPoint } from '../layout.ts';
 import type { OrthogonalPath } from '../paths.ts';
-import { getCentredRect, type WorldRect } from '../rects.ts';
+import { getCentredRect, type WorldRect, type WorldPoint } from '../rects.ts';
 
 /** The points at which a line can leave a node, as fractions of its width from its centre. */
 const exitFractions = [0.2, -0.2, 0.46, -0.46];

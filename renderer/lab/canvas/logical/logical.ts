@@ -4,7 +4,8 @@ import { compareNames } from '../../../../shared/text/name-order.ts';
 import { formatCountWithNoun } from '../../../lib/format.ts';
 import { networkWords } from '../../network/words.ts';
 import type { BoxSize } from '../form.ts';
-import { getOutwardDirection, type PlacedNodes, type WorldPoint } from '../layout.ts';
+import { getOutwardDirection, type PlacedNodes } from '../layout.ts';
+import type { WorldPoint } from '../rects.ts';
 
 /** Whether the lab has a logical network, described by OVN's Northbound database. */
 export const hasLogicalNetwork = (view: LabView): boolean =>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { WorldPoint } from '../layout.ts';
+  import type { WorldPoint } from '../rects.ts';
 
   /** A workload port of OVN, drawn as a pill at its node in the Cluster view. */
   interface Props {

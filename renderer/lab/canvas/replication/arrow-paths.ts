@@ -1,5 +1,6 @@
 import { isCardForm } from '../form.ts';
-import { getOutwardDirection, type CanvasLayout, type WorldPoint } from '../layout.ts';
+import { getOutwardDirection, type CanvasLayout } from '../layout.ts';
+import type { WorldPoint } from '../rects.ts';
 import type { OrthogonalPath } from '../paths.ts';
 import type { LinkBundle } from './bundles.ts';
 import type { DrawnLink } from './drawn-links.ts';
@@ -16,9 +17,6 @@ export const bracketHeight = 12;
 const labelBandHeight = 40;
 const origin = { x: 0, y: 0 };
 
-/** Links that have the same source and look alike share a *trunk*. */
-const getTrunkKey = ({ from, state, synchronous }: DrawnLink) => `${from} ${state} ${synchronous}`;
-
 /** Plans the path of each arrow for nodes in their default positions. An arrow without a source is a short stub. */
 export function planArrowPaths(
   bundles: readonly LinkBundle[],
@@ -27,9 +25,18 @@ export function planArrowPaths(
 ): readonly OrthogonalPath[] {
   const links = bundles.map(({ link }) => link);
   const getCentre = (node: string | null) => layout.positions.get(node ?? '') ?? origin;
-  // The trunks of a cascade come first, so that they leave their node on the side that has no label.
-  const getRank = ({ from, synchronous }: DrawnLink) =>
-    links.some(({ to }) => to === from) ? 0 : 1 + Number(synchronous);
+  const isStraight = ({ from, to }: DrawnLink) =>
+    layout.rowCentresY.length === 2 && getCentre(from).x === getCentre(to).x;
+  // Links that have the same source and look alike share a *trunk*.
+  const getTrunkKey = (link: DrawnLink) => [link.from, link.state, link.synchronous, isStraight(link)].join();
+  const leadsLeft = links.every(({ from, to }) => getCentre(to).x <= getCentre(from).x);
+  // Trunks are ordered from left to right. Those of a cascade leave their node on the side that has no label, and a
+  // straight one stays out of the way of those that turn.
+  const getRank = (link: DrawnLink) => {
+    if (links.some(({ to }) => to === link.from)) return 0;
+    if (isStraight(link)) return leadsLeft ? 4 : 1;
+    return link.synchronous ? 3 : 2;
+  };
   const trunks = [...new Set(links.toSorted((a, b) => getRank(a) - getRank(b)).map(getTrunkKey))];
   // Trunks that turn the same way do not cross if the inner one takes the nearer lane.
   const turn = links.reduce(

@@ -1,15 +1,8 @@
 import { routeLinks } from '../faults/routes.ts';
-import {
-  listCuts,
-  listFrameBorders,
-  type CanvasLayout,
-  type NodeBlock,
-  type PlacedNodes,
-  type WorldPoint,
-} from '../layout.ts';
+import { listCuts, listFrameBorders, type CanvasLayout, type NodeBlock, type PlacedNodes } from '../layout.ts';
 import { occupyLines, type LabelledLine, type OccupiedAreas } from '../occupied.ts';
 import { getPathLength, getSegmentRects, listSegments, moveTowards, type OrthogonalPath } from '../paths.ts';
-import { isClearOf } from '../rects.ts';
+import { isClearOf, type WorldPoint } from '../rects.ts';
 import { bracketHeight, planArrowPaths, type FieldSlot } from './arrow-paths.ts';
 import { bundleLinks } from './bundles.ts';
 import { hasStopped, type DrawnLink } from './drawn-links.ts';

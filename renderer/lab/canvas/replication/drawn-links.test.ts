@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Replica } from '../../../../shared/model/replica.ts';
-import { cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
+import { activeBackup, cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import { describeReplication } from './caption.ts';
 import { listDrawnLinks } from './drawn-links.ts';
 
@@ -32,6 +32,15 @@ test('a voter has a thick line, a stand-by a thin one and a spare none, and unme
     ['node-3', false],
   ]);
   expect(describeReplication(database, links)).toBe('dqlite · a commit needs 2 of 2 voters · lag not measured');
+});
+
+test('a former primary that is down gets a stopped line from the new one', () => {
+  const database = activeBackup(['dead', 'active', 'backup'], 2);
+  const view = { nodes: database.replicas.map(({ node }) => ({ name: node })) } as unknown as LabView;
+  expect(listDrawnLinks(view, database).map(({ key, state }) => `${key} ${state}`)).toEqual([
+    'node-2 → node-3 up',
+    'node-2 → node-1 down',
+  ]);
 });
 
 test('there are no lines without a leader, or for a membership', () => {

@@ -23,7 +23,7 @@ export const replicatesFromLeader = ({ traits }: DatabaseView): boolean =>
 
 /** Lists the replication links of one database. A quorum-based database has none while it has no leader. */
 export function listDrawnLinks(view: LabView, database: DatabaseView): readonly DrawnLink[] {
-  if (!hasElections(database)) return listReplicationLinks({ ...view, databases: [database] });
+  if (!hasElections(database)) return listStandbyLinks(view, database);
   const { leader: leaderNode, members } = getTally(database);
   const leader = database.replicas.find(({ node }) => node === leaderNode);
   if (leader === undefined || !replicatesFromLeader(database)) return [];
@@ -42,7 +42,7 @@ export function listDrawnLinks(view: LabView, database: DatabaseView): readonly 
         synchronous: votes && state === 'up',
         isDegraded: false,
         labelTitle,
-        shortTitle: state === 'up' ? short : words.states[state],
+        shortTitle: { up: short, down: words.linkDown, unknown: labelTitle }[state],
         detail,
         accessibleName: words.accessibleName(
           leader.node,
@@ -51,6 +51,34 @@ export function listDrawnLinks(view: LabView, database: DatabaseView): readonly 
         ),
       };
     });
+}
+
+/** Lists the streams that standbys report, and a stopped link to each replica that is down and so reports none. */
+function listStandbyLinks(view: LabView, database: DatabaseView): readonly DrawnLink[] {
+  const streams = listReplicationLinks({ ...view, databases: [database] });
+  const { state, leader } = getTally(database);
+  if (state !== 'quorum' || leader === null) return streams;
+  const stopped = database.replicas.flatMap(({ node, kind, role, sync }): DrawnLink[] => {
+    if (sync !== undefined || (kind !== 'gone' && kind !== 'stopped' && kind !== 'frozen')) return [];
+    // A node that is down may never have had a replica, unless its recipe folder gives every node the same servers.
+    if (kind !== 'stopped' && role === null && view.request.recipeVersion === undefined) return [];
+    const [labelTitle, detail] = [words.notReplicating, words.followerReasons[kind]];
+    return [
+      {
+        key: words.sourceAndTarget(leader, node),
+        from: leader,
+        to: node,
+        state: 'down',
+        synchronous: false,
+        isDegraded: false,
+        labelTitle,
+        shortTitle: words.linkDown,
+        detail,
+        accessibleName: words.accessibleName(leader, node, `${labelTitle}, ${detail}`),
+      },
+    ];
+  });
+  return [...streams, ...stopped];
 }
 
 /** Whether a node has a copy of a database, or is known to have had one when it last responded. */

@@ -1,6 +1,5 @@
 import type { BoxSize } from '../form.ts';
-import type { WorldPoint } from '../layout.ts';
-import { getCentredRect, isClearOf, isInside, type WorldRect } from '../rects.ts';
+import { getCentredRect, isClearOf, isInside, type WorldRect, type WorldPoint } from '../rects.ts';
 import type { DrawnLink } from './drawn-links.ts';
 
 /** The label of a replication arrow, with as much of its text as fits. */

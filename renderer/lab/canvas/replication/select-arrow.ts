@@ -1,13 +1,13 @@
-import { hasElections } from '../../../../shared/model/replication.ts';
 import type { LabState } from '../../lab-state.svelte.ts';
 import type { ReplicationArrow } from './arrows.ts';
 
-/** Opens the side panel for an arrow: that of a standby's link, of a follower's replica, or of the whole database. */
+/** Opens the side panel for an arrow: that of a standby's link, of another replica, or of the whole database. */
 export function selectArrow(lab: LabState, { link, bracket }: ReplicationArrow): void {
   const database = lab.drawnDatabase;
   if (database === undefined) return;
+  const hasStream = database.replicas.some(({ node, sync }) => node === link.to && sync !== undefined);
   if (bracket !== null) lab.selectDatabase(database.id);
-  else if (hasElections(database)) lab.selectDatabase(database.id, link.to);
+  else if (!hasStream) lab.selectDatabase(database.id, link.to);
   else lab.selectLink(link.key);
 }
 
