@@ -45,13 +45,13 @@ for (const colorScheme of ['light', 'dark'] as const) {
   }
 }
 
-test('selecting a database outlines its cell on every card', async ({ page }) => {
+test('selecting a database fills its cell on every card, also after the panel has closed', async ({ page }) => {
   await openScreen(page);
-  await page.getByRole('button', { name: /OVN Northbound/ }).click();
-  await expect(page.locator('.role.linked')).toHaveCount(3);
+  await page.getByRole('button', { name: /OVN Southbound/ }).click();
   await expect(page.getByRole('complementary')).toContainText('Leader according to each node');
   await page.keyboard.press('Escape');
-  await expect(page.locator('.role.linked')).toHaveCount(0);
+  await expect(page.getByRole('complementary')).toHaveCount(0);
+  await expect(page.locator('.role:is(.leading, .voting)')).toHaveText([/OVN SB/, /OVN SB/, /OVN SB/]);
 });
 
 test('a dead leader is shown at once, and nodes that still name it are marked', async ({ page }) => {
