@@ -81,12 +81,11 @@ export class LabScreenServices {
     this.actions = new ActionTasks(shell, lab);
     this.drills = new DrillTasks(shell, lab);
     this.doubleClick = new DoubleClick(lab, this.openShell);
-    this.incident = new IncidentState(
-      lab,
-      this.repairs,
-      // Whether something else needs the screen: the side panel, a full-height dock or a run.
-      () => this.isSidePanelOpen || !this.dock.isCompact || shell.findRun(lab.name) !== null,
-    );
+    this.incident = new IncidentState(lab, this.repairs, {
+      isCrowded: () => this.isSidePanelOpen || !this.dock.isCompact || shell.findRun(lab.name) !== null,
+      isInWalkthrough: () => this.walkthrough.view?.end === null,
+      getWriting: () => this.writing.status,
+    });
     this.links = new LinkTasks(shell, lab);
     this.tests = new TestState(shell, lab);
     this.nodeTasks = new NodeTasks(shell, lab, {

@@ -149,6 +149,7 @@
   $effect(services.network.watch);
   $effect(services.network.followRecorder);
   $effect(services.repairs.startPendingRemedy);
+  $effect(services.incident.watch);
   $effect(services.incident.resetFoldChoiceAfterIncident);
   $effect(walkthrough.watch);
   $effect(recording.watch);

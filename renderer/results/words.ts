@@ -147,7 +147,7 @@ export const resultWords = {
       unknown: 'Unknown',
       staleReads: 'Stale reads',
       maxAge: 'Oldest stale read',
-      withoutWrites: 'Without a lasting write',
+      withoutWrites: 'Writes stopped',
       longestGap: 'Longest gap',
       latency: 'Median latency',
     },
@@ -185,6 +185,8 @@ export const resultWords = {
     title: (cause: string, writes: WriteEffect) => `${cause}: ${writeEffects[writes]}`,
     cause: (first: string, others: readonly string[]) =>
       [first, ...(others.length > 1 ? [`${others.length} more faults`] : others)].join(', then '),
+    oneSidedTitle: (cause: string) => `${cause}: one side could not write`,
+    reactionsTitle: 'How the cluster reacted',
     noFault: 'Unknown cause',
     notMeasured: 'The times are those of the headline. An outage can be longer for a client: Keep writing measures it.',
     nextIncidentBeganAt: (at: string) => `Its faults had ended when the next incident began at ${at}.`,

@@ -42,6 +42,7 @@
   const isStepComplete = $derived(view.complete);
   /** Whether Quorate is working for the learner: it deploys the lab, does the step, or resets the lab to a step. */
   const isBusy = $derived(view.work !== null);
+  const hasNoLab = $derived(view.hasDeployFailed === true);
   const isDoingStep = $derived(view.work?.kind === 'solve');
   const isResettingLab = $derived(view.work?.kind === 'jump');
   /**
@@ -106,17 +107,19 @@
 
 {#snippet failure()}
   {#if view.error !== null}
-    <Notice kind="danger" urgent title={text.failureTitle}>
+    <Notice kind="danger" urgent title={hasNoLab ? text.deployFailureTitle : text.failureTitle}>
       <p class="sub">
         <RichText text={view.error.message} />
         <RichText isAdvice text={view.error.fix ?? ''} />
         {#if hasSkippedSteps}{skippedStepsText}{/if}
       </p>
       {#snippet actions()}
-        {#if isResolvingNodes}<Button small onclick={() => walkthrough.showStep(stepIndex)}>
+        {#if isResolvingNodes && !hasNoLab}<Button small onclick={() => walkthrough.showStep(stepIndex)}>
             {text.tryAgain}
           </Button>{/if}
-        <Button small onclick={() => void walkthrough.resetLabToStep(stepIndex)}>{text.restartStep}</Button>
+        <Button small onclick={() => void walkthrough.resetLabToStep(stepIndex)}>
+          {hasNoLab ? text.deployAgain : text.restartStep}
+        </Button>
       {/snippet}
       {#if view.error.detail}<Output text={view.error.detail} />{/if}
     </Notice>
@@ -158,6 +161,7 @@
     </div>
   {/if}
   {#if view.end !== null}<End {view} end={view.end} />
+  {:else if hasNoLab}<p class="dim">{text.needsLab}</p>
   {:else if !isResolvingNodes}{#key pageKey}<Blocks blocks={view.step.blocks} />{/key}
   {:else if view.error === null}<p class="dim">{text.waitingForNodes}</p>{/if}
 
@@ -171,14 +175,18 @@
       <Button disabled={isBusy || stepIndex === 0} onclick={() => walkthrough.showStep(stepIndex - 1)}>
         {text.back}
       </Button>
-      {#if canSolve && !isResolvingNodes}
+      {#if canSolve && !isResolvingNodes && !hasNoLab}
         <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.runStepCommands()}>
           {text.solveStep}
         </Button>
       {/if}
     {/if}
     <span class="right">
-      <Button kind={isStepComplete && !showsSummary ? 'primary' : 'plain'} disabled={isBusy} onclick={nextButton.run}>
+      <Button
+        kind={isStepComplete && !showsSummary ? 'primary' : 'plain'}
+        disabled={isBusy || hasNoLab}
+        onclick={nextButton.run}
+      >
         {nextButton.title}
       </Button>
     </span>

@@ -298,15 +298,18 @@ export class WalkthroughState {
     const targetStep = view?.steps[stepIndex];
     if (view === null || targetStep === undefined) return;
     const isCurrentStep = stepIndex === view.at;
-    const agreed = await this.shell.questions.confirm({
-      title: isCurrentStep ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(stepIndex + 1),
-      lead: (targetStep.hasSnapshot ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadWithReplay)(
-        targetStep.title,
-      ),
-      cancelTitle: words.common.cancel,
-      confirmTitle: walkthroughWords.jumpConfirmButton,
-      isDangerous: true,
-    });
+    // A lab that was never deployed has nothing to lose.
+    const agreed =
+      view.hasDeployFailed ??
+      (await this.shell.questions.confirm({
+        title: isCurrentStep ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(stepIndex + 1),
+        lead: (targetStep.hasSnapshot ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadWithReplay)(
+          targetStep.title,
+        ),
+        cancelTitle: words.common.cancel,
+        confirmTitle: walkthroughWords.jumpConfirmButton,
+        isDangerous: true,
+      }));
     // Ignore a failure here, because the pane shows the error.
     if (agreed)
       await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step: stepIndex }).catch(() => undefined);

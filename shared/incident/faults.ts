@@ -7,18 +7,26 @@ import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
+import { listZones } from '../model/zones.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { getRolePhrases } from '../verdict/role-phrases.ts';
 import { isLinkSymptom } from '../verdict/link-warnings.ts';
 import { getTally } from '../verdict/quorum.ts';
+import { formatNodesOrZones, listWholeZones } from './node-names.ts';
 import { findOnsetTime, getEventTime, dropRepeatedLinkEvents } from './onset.ts';
-import { getFirstSentence, summariseWarning } from './warning-text.ts';
+import { formatWarningTitle, getFirstSentence, summariseWarning } from './warning-text.ts';
 import { isAboutInterruption } from '../verdict/interruption.ts';
 import { findNodeWork, isWorkNotice } from '../model/node-work.ts';
 import { isChangedByOtherProcess } from '../verdict/other-process.ts';
 import { traceRootCauses } from '../verdict/root-causes.ts';
-import { explainsAbsence, isClientWarning, isLayoutWarning, isOutageWarning } from '../verdict/warning-kinds.ts';
+import {
+  explainsAbsence,
+  isClientWarning,
+  isLayoutWarning,
+  isOutageWarning,
+  isServerDownWarning,
+} from '../verdict/warning-kinds.ts';
 
 /**
  * A root cause of an incident: something that is wrong with a lab, and does not follow from anything else that is
@@ -41,6 +49,8 @@ export interface IncidentFault {
   readonly at: Millis | null;
   /** The warnings that report the fault itself. */
   readonly warnings: readonly Warning[];
+  /** The node that has turned the fault's node off by fencing it. */
+  readonly fencer?: string;
 }
 
 /** The faults of a lab, and the warnings that follow from them. */
@@ -69,9 +79,16 @@ const maxStateLength = 44;
 /** If more nodes than this are down, those in the same state are grouped into one fault. */
 const maxUngroupedNodes = 3;
 
+/** The nodes of a zone fail as one if they do so within this time. A clean stop of each can take seconds. */
+const zoneFaultMs = 30_000;
+
+/** Orders things by their time, and those without one last. Two of those give NaN, which `|| 0` turns into a tie. */
+export const compareByTime = (a: { readonly at: Millis | null }, b: { readonly at: Millis | null }): number =>
+  (a.at ?? Infinity) - (b.at ?? Infinity) || 0;
+
 /**
  * Derives a lab's faults: the nodes that are down, the faulty links, and the other root causes among its warnings
- * (`traceRootCauses`). Quorate's own work and an interruption are no faults.
+ * (`traceRootCauses`). Quorate's own work, an interruption and the placement of voters in zones are no faults.
  * @param events the lab's events, oldest first. They supply the times of faults, and show which primary of a split
  *   brain is the new one
  */
@@ -82,14 +99,21 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   const lab = {
     ...view,
     nodes: view.nodes.filter(({ name }) => !excusedNodes.has(name)),
-    warnings: view.warnings.filter((warning) => warning !== notice && !isOwnWork(warning)),
+    warnings: view.warnings.filter(
+      (warning) => warning !== notice && !isOwnWork(warning) && warning.code !== 'database/one-domain',
+    ),
   };
   // A snapshot pauses the nodes, which is no fault. So while one is being saved, use the nodes' earlier states.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
   const pastEvents = events.filter((event) => getEventTime(event) <= lab.at);
   const faultsOfNodes = buildNodeFaults(nodes, lab.warnings, pastEvents).map((fault) => withFencer(fault, lab));
   const faultsOfLinks = buildLinkFaults(view, pastEvents);
-  const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
+  // During a partition, a fencing is the cluster's reaction to it.
+  const isPartitioned = lab.warnings.some(({ code }) => code === 'link/cut');
+  const nodeAndLinkFaults = [
+    ...faultsOfNodes.filter(({ fencer }) => !isPartitioned || fencer === undefined),
+    ...faultsOfLinks,
+  ];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
   // `node/away` only repeats that a node is down.
   const unassignedWarnings = lab.warnings.filter(
@@ -105,19 +129,17 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   const otherWarnings = unassignedWarnings.filter((warning) => !isNote(warning));
   const rootWarnings = otherWarnings.filter((warning) => !isExplained(warning));
   return {
-    faults: [...nodeAndLinkFaults, ...buildWarningFaults(rootWarnings, lab, pastEvents)].toSorted(
-      // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
-      (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
-    ),
+    faults: [...nodeAndLinkFaults, ...buildWarningFaults(rootWarnings, lab, pastEvents)].toSorted(compareByTime),
     explainedWarnings: otherWarnings.filter(isExplained),
     notes: unassignedWarnings.filter(isNote),
     notice,
   };
 }
 
-/** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
-export const isAftermath = ({ kind, warnings }: IncidentFault): boolean =>
-  kind === 'warning' && warnings.every((warning) => isLinkSymptom(warning) || isEffectWarning(warning));
+/** Whether a fault is a fencing, or has only symptoms and effects, so it may be left over from another fault. */
+export const isAftermath = ({ kind, warnings, fencer }: IncidentFault): boolean =>
+  fencer !== undefined ||
+  (kind === 'warning' && warnings.every((warning) => isLinkSymptom(warning) || isEffectWarning(warning)));
 
 /**
  * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`). Returns null if
@@ -139,29 +161,44 @@ function describeNodeFault(
   return { stateText: `${is} down`, eventText: happened };
 }
 
-/** Builds a fault for each member that is stopped, paused or cut. Many such members are grouped by what happened. */
+/**
+ * Builds a fault for each member that is stopped, paused or cut. A zone that has failed as a whole is one fault, and
+ * many other members are grouped by what happened.
+ */
 function buildNodeFaults(
   nodes: readonly NodeView[],
   warnings: readonly Warning[],
   events: readonly LabEvent[],
 ): readonly IncidentFault[] {
   const downNodes = nodes.filter((node) => describeNodeFault(node) !== null);
-  const groups = groupBy(downNodes, (node) =>
-    downNodes.length > maxUngroupedNodes ? (describeNodeFault(node)?.eventText ?? '') : node.name,
-  );
+  // A faulty node that is running is cut.
+  const findFaultTime = ({ name, state, since }: NodeView) => (state === 'running' ? findCutTime(name, events) : since);
+  const failedZones = listZones(nodes).filter((zone) => {
+    const members = downNodes.filter(({ name }) => zone.nodes.includes(name));
+    const times = members.flatMap((node) => findFaultTime(node) ?? []);
+    const haveOneState = new Set(members.map(({ state }) => state)).size === 1;
+    return (
+      members.length === zone.nodes.length && haveOneState && Math.max(...times) - Math.min(...times) <= zoneFaultMs
+    );
+  });
+  const groups = groupBy(downNodes, (node) => {
+    if (failedZones.some(({ name }) => name === node.zone)) return `zone ${node.zone ?? ''}`;
+    return downNodes.length > maxUngroupedNodes ? (describeNodeFault(node)?.eventText ?? '') : node.name;
+  });
   return groups.flatMap(([first, ...others]): readonly IncidentFault[] => {
     const names = [first, ...others].map(({ name }) => name);
-    const description = describeNodeFault(first, names.length);
+    const description = describeNodeFault(first, listWholeZones(names, nodes).length || names.length);
+    const subject = formatNodesOrZones(names, nodes);
+    const times = [first, ...others].flatMap((node) => findFaultTime(node) ?? []);
     if (description === null) return [];
     return [
       {
         key: `node ${first.name}`,
         kind: 'node',
         nodes: names,
-        stateText: `${formatNodeList(names)} ${description.stateText}`,
-        eventText: `${formatNodeList(names)} ${description.eventText}`,
-        // A faulty node that is running is cut.
-        at: first.state === 'running' ? findCutTime(first.name, events) : first.since,
+        stateText: `${subject} ${description.stateText}`,
+        eventText: `${subject} ${description.eventText}`,
+        at: times.length === 0 ? null : Math.min(...times),
         warnings: warnings.filter(({ code, node }) => nodeFaultCodes.includes(code) && names.includes(node ?? '')),
       },
     ];
@@ -173,7 +210,12 @@ function withFencer(fault: IncidentFault, lab: FaultInput): IncidentFault {
   const [node, otherNode] = fault.nodes;
   const fencer = node === undefined || otherNode !== undefined ? undefined : findFencer(lab, node);
   if (fencer === undefined) return fault;
-  return { ...fault, stateText: `${node} is fenced by ${fencer}`, eventText: `${node} was fenced by ${fencer}` };
+  return {
+    ...fault,
+    fencer,
+    stateText: `${node} is fenced by ${fencer}`,
+    eventText: `${node} was fenced by ${fencer}`,
+  };
 }
 
 /** Returns when a node was last cut, or null if the events do not show that. */
@@ -194,17 +236,31 @@ function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly
   return warnings.map((warning, index) => {
     const isCut = warning.code === 'link/cut';
     const message = warning.message.replace(/\.$/, '');
-    const shortState = isCut ? 'Links are cut' : 'Links are bad';
+    const shortState = isCut ? 'Links are cut' : 'Links are degraded';
+    const [smallerSide] = (isCut ? findTwoSides(lab) : null) ?? [];
     return {
       key: `links ${index}`,
       kind: 'links',
       nodes: [],
-      stateText: message.length < maxStateLength ? message : shortState,
+      stateText: describeCutOff(smallerSide, lab) ?? (message.length < maxStateLength ? message : shortState),
       eventText: (isCut ? cutTopology : null) ?? message,
       at: findOnsetTime(change, events),
       warnings: [warning],
     };
   });
+}
+
+/** Returns the sides of a partition into two, the smaller first. Null if the lab has no cuts, or any others. */
+export function findTwoSides(lab: Pick<LabView, 'nodes' | 'networks'>): readonly (readonly string[])[] | null {
+  const { sides, otherFaults } = buildLinkOverview(lab);
+  if (sides?.groups.length !== 2 || otherFaults.some(({ loss }) => loss === 100)) return null;
+  const isComplete = sides.bridges.length + sides.limitedToNetworks.length === 0;
+  return isComplete ? sides.groups.toSorted((a, b) => a.length - b.length) : null;
+}
+
+function describeCutOff(side: readonly string[] | undefined, { nodes }: FaultInput): string | null {
+  if (side === undefined) return null;
+  return `${formatNodesOrZones(side, nodes)} ${plural(listWholeZones(side, nodes).length || side.length, 'is', 'are')} cut off`;
 }
 
 /**
@@ -233,19 +289,30 @@ function buildWarningFaults(
     const { node, code } = first;
     const database = databases.find(({ id }) => id === first.database);
     const summary = summariseWarning(first, databases);
-    const sentence = getFirstSentence(first);
-    const genericState = `${node ?? database?.short ?? 'The lab'} has a problem`;
     return {
       key: getKey(first),
       kind: 'warning',
       nodes: node === undefined ? [] : [node],
-      stateText: summary ?? (sentence.length <= maxStateLength ? sentence : genericState),
-      eventText: summary ?? sentence,
-      at: null,
+      stateText: summary ?? formatWarningTitle(first),
+      eventText: summary ?? getFirstSentence(first),
+      at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
       warnings: causes,
       ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
     };
   });
+}
+
+/** Returns when the server of a warning stopped responding, or null if the present recording does not show that. */
+function findServerLossTime({ node, database }: Warning, events: readonly LabEvent[]): Millis | null {
+  const change = events.findLast(
+    ({ type, action, actor_id, attributes }) =>
+      type === 'recorder' ||
+      (action === 'server' &&
+        attributes['node'] === node &&
+        actor_id === (database ?? actor_id) &&
+        [attributes['was'], attributes['is']].includes('responding')),
+  );
+  return change?.attributes['was'] === 'responding' ? getEventTime(change) : null;
 }
 
 /** Says which node became the second primary of a split brain, and when, if the events show that. */
@@ -276,9 +343,14 @@ function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (
 }
 
 /** Summarises all faults in one line. */
-export function formatFaultsTitle(faults: readonly IncidentFault[]): string {
+export function formatFaultsTitle(faults: readonly IncidentFault[], nodes: readonly NodeView[]): string {
   const [first, second] = faults;
   if (first === undefined) return '';
   if (second === undefined) return first.stateText;
-  return faults.length === 2 ? `${first.stateText} · ${second.stateText}` : `${faults.length} faults at once`;
+  const names = faults.flatMap((fault) => fault.nodes);
+  const [state, otherState] = new Set(
+    nodes.filter(({ name }) => names.includes(name)).map((node) => describeNodeFault(node, names.length)?.stateText),
+  );
+  const haveOneState = faults.every(({ kind }) => kind === 'node') && state !== undefined && otherState === undefined;
+  return haveOneState ? `${formatNodeList(names)} ${state}` : `${faults.length} faults at once`;
 }

@@ -31,5 +31,6 @@ it('shows a failed fencing with the fault of its target, and does not offer to r
 it('advises healing a partition before starting the node that was fenced for it', () => {
   const cut: Warning = { code: 'link/cut', message: 'node-3 is cut off.', remedies: [{ do: 'heal' }] };
   const lab = buildLab('stopped', { fencedNodes: [{ node: 'node-3', by: 'node-1' }] }, [cut]);
+  expect(analyseFaults(lab, []).faults).toMatchObject([{ kind: 'links' }]);
   expect(listRepairs(lab, [])).toEqual([{ do: 'heal' }, { do: 'start', nodes: ['node-3'] }]);
 });

@@ -8,7 +8,9 @@ import { getVerdictSeverity, computeVerdict } from '../verdict/verdict.ts';
 import type { Verdict } from '../verdict/verdict-types.ts';
 import { changeSettleMs } from './onset.ts';
 import { analyseFaults, isAftermath, type IncidentFault } from './faults.ts';
-import { findWorstWriteEffect, getWriteEffect } from './write-effect.ts';
+import { mergeFaults } from './recorded-faults.ts';
+import { TakeoverWatch } from './takeovers.ts';
+import { findWorstWriteEffect, getWriteEffect, listNodesCutFromLeader } from './write-effect.ts';
 import { isChangedByOtherProcess } from '../verdict/other-process.ts';
 import { findInterruption, splitInterruptionMessage } from '../verdict/interruption.ts';
 
@@ -27,7 +29,7 @@ const startUpMs = 60_000;
 /** An incident records at most this many faults, and as many headlines, even if the lab flaps. */
 const maxEntries = 12;
 
-type RecordedFaults = StoredIncident['faults'];
+const getWarningKey = ({ code, node }: Warning) => `${code} ${node ?? ''}`;
 
 const hasActiveRun = (view: LabView): boolean =>
   view.runId !== null || isChangedByOtherProcess(view) || findNodeWork(view) !== null;
@@ -63,6 +65,9 @@ export class IncidentTracker {
     keys: new Set(),
     lastDecreaseAt: -Infinity,
   };
+  #takeovers = new TakeoverWatch();
+  /** When each warning last followed from a fault. It can outlast the repair of that fault without being a new one. */
+  readonly #explainedAtByWarning = new Map<string, Millis>();
   #wasUnobserved = false;
   /** When the current interruption was first seen, or null. */
   #interruptedAt: Millis | null = null;
@@ -90,6 +95,8 @@ export class IncidentTracker {
     if (view.saving !== undefined || view.unsettled === true) return null;
     const verdict = computeVerdict(view, now);
     if (this.#isStartingAfterRestart(view, verdict, now)) return null;
+    if (this.#wasUnobserved) this.#takeovers = new TakeoverWatch();
+    const reactions = this.#takeovers.observe(view).map((happened) => ({ happened, at: now }));
     const isRunActive = hasOtherRun || hasActiveRun(view);
     // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
     // incident that has been observed without a break continues during it.
@@ -114,12 +121,16 @@ export class IncidentTracker {
     const previous = this.#incident;
     const continuesPrevious = previous !== null && !startsNewIncident && canContinue(previous, faults, now);
     const incident = continuesPrevious ? previous : createIncident(view.name, now);
-    const recordedFaults = isMidChange ? incident.faults : mergeFaults(incident.faults, faults, explainedWarnings, now);
+    const newFaults = this.#dropLingeringEffects(faults, explainedWarnings, now);
+    const recordedFaults = isMidChange
+      ? incident.faults
+      : mergeFaults(incident.faults, continuesPrevious ? newFaults : faults, explainedWarnings, now);
     this.#incident = {
       ...incident,
       faults: recordedFaults.slice(0, maxEntries),
       headlines: addHeadline(incident.headlines, verdict).slice(0, maxEntries),
-      writes: findWorstWriteEffect([incident.writes, getWriteEffect(view)]),
+      reactions: [...(incident.reactions ?? []), ...reactions].slice(0, maxEntries),
+      ...assessWrites(incident, view),
       until: now,
       isRepaired: false,
     };
@@ -127,6 +138,14 @@ export class IncidentTracker {
     if (faults.length > 0) this.#lastFaultKeys = faults.map(({ key }) => key);
     const hasReplacedOpenIncident = startsNewIncident && previous?.isRepaired === false;
     return hasReplacedOpenIncident ? { ...previous, isReplaced: true } : null;
+  }
+
+  /** Remembers the effects, and returns the faults without those that were effects a moment ago. */
+  #dropLingeringEffects(faults: readonly IncidentFault[], effects: readonly Warning[], now: Millis) {
+    for (const effect of effects) this.#explainedAtByWarning.set(getWarningKey(effect), now);
+    const wasEffect = (warning: Warning) =>
+      now - (this.#explainedAtByWarning.get(getWarningKey(warning)) ?? -Infinity) < aftermathMs;
+    return faults.filter(({ kind, warnings }) => kind !== 'warning' || !warnings.every(wasEffect));
   }
 
   /** Updates the current incident from a view with an interruption. Returns the same as {@link observe}. */
@@ -237,6 +256,16 @@ export class IncidentTracker {
   }
 }
 
+function assessWrites(
+  incident: StoredIncident,
+  view: LabView,
+): Pick<StoredIncident, 'writes' | 'hadSideWithoutWrites'> {
+  const effect = getWriteEffect(view);
+  if (effect === 'possible' && listNodesCutFromLeader(view).length > 0)
+    return { writes: findWorstWriteEffect([incident.writes, 'some']), hadSideWithoutWrites: true };
+  return { writes: findWorstWriteEffect([incident.writes, effect]) };
+}
+
 function createIncident(lab: string, now: Millis): StoredIncident {
   return { lab, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
 }
@@ -252,38 +281,4 @@ function addHeadline(headlines: StoredIncident['headlines'], verdict: Verdict): 
   const { text } = verdict;
   if (verdict.mark === 'run' || headlines.some((one) => one.text === text)) return headlines;
   return [...headlines, { text, ground: getVerdictSeverity(verdict), ms: 0 }];
-}
-
-/**
- * Merges the current faults into those that an incident has recorded. An entry is identified by `happened`, which is
- * the fault's `eventText`, e.g. `node-1 was killed`.
- * @param effects the warnings that follow from the faults
- */
-function mergeFaults(
-  earlierFaults: RecordedFaults,
-  faults: readonly IncidentFault[],
-  effects: readonly Warning[],
-  now: Millis,
-): RecordedFaults {
-  const hadNodeOrLinkFault = earlierFaults.some(({ kind }) => kind !== 'warning');
-  const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
-  // A recent entry for links or a warning is superseded if it is gone and a node or link fault is there instead. For
-  // example, a server can report an unreachable peer just before the engine reports that the peer was killed.
-  const isSuperseded = ({ kind, happened, at }: RecordedFaults[number]) =>
-    kind !== 'node' &&
-    hasNodeOrLinkFault &&
-    now - at < changeSettleMs &&
-    !faults.some((fault) => fault.eventText === happened);
-  const recorded = earlierFaults.filter((one) => !isSuperseded(one));
-  // The aftermath of a recorded node or link fault gets no entry.
-  const faultsToRecord = faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault));
-  for (const { kind, eventText, at, warnings } of faultsToRecord) {
-    // A quote is a log line that a warning cites. An entry keeps the first one that it gets.
-    const quote = [...warnings, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
-    const index = recorded.findIndex((one) => one.happened === eventText);
-    const existingEntry = recorded[index];
-    if (existingEntry === undefined) recorded.push({ kind, happened: eventText, at: at ?? now, quote });
-    else recorded[index] = { ...existingEntry, quote: existingEntry.quote ?? quote };
-  }
-  return recorded;
 }

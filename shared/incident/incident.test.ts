@@ -57,14 +57,14 @@ describe('faults', () => {
       ['node-1 was killed 5000', 'node-3 cannot write ?'],
       ['database/no-quorum', 'replica/offline', 'replica/unreachable'],
     ]);
-    expect(formatFaultsTitle(analyseFaults(broken, []).faults)).toBe('node-1 is down · node-3 cannot write');
+    expect(formatFaultsTitle(analyseFaults(broken, []).faults, broken.nodes)).toBe('2 faults at once');
   });
 
   test('a server that hangs is not hidden behind bad links', () => {
     const behind = warning('replica/behind', 'node-1', { followsFrom: { code: 'link/slow' } });
     const warnings = [warning('link/slow'), behind, warning('replica/stopped', 'node-3')];
     expect(told(lab([{}, {}, {}], ...warnings), [event('link', 'change', 'links', 7000)])).toEqual([
-      ['link/slow 7000', 'node-3 has a server that does not respond ?'],
+      ['link/slow 7000', 'replica/stopped ?'],
       ['replica/behind'],
     ]);
   });
@@ -120,6 +120,15 @@ describe('faults', () => {
   test('many nodes in one state are one fault, and a removed one is none', () => {
     const nodes = [...Array.from({ length: 9 }, () => killed(1000)), { ...killed(1), outside: true } as const];
     expect(told(lab(nodes))[0]).toEqual(['node-1, node-2, node-3 and 6 others were killed 1000']);
+  });
+
+  test('a zone that fails at once is one fault, and the placement of its voters is none', () => {
+    const east = (since: number) => ({ ...killed(since), zone: 'east' });
+    const placement = warning('database/one-domain');
+    expect(told(lab([east(1200), east(1000), { zone: 'west' }], placement))).toEqual([['east was killed 1000'], []]);
+    const oneByOne = lab([east(1000), east(90_000), { zone: 'west' }]);
+    expect(formatFaultsTitle(analyseFaults(oneByOne, []).faults, oneByOne.nodes)).toBe('node-1 and node-2 are down');
+    expect(analyseFaults(lab([{}], placement), [])).toMatchObject({ faults: [], notes: [] });
   });
 
   test('the pause of a snapshot is no fault, but what was wrong before stays', () => {

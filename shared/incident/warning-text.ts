@@ -11,7 +11,6 @@ const nodePhrases: Readonly<Record<WarningCode, string>> = {
   'replica/behind': 'is behind',
   'replica/blocked': 'cannot vote or take over',
   'replica/cannot-write': 'cannot write',
-  'replica/crashing': 'has a server that keeps crashing',
   'replica/damaged': 'has a damaged database',
   'replica/foreign': 'is in another cluster',
   'replica/kicked': 'was removed from the cluster',
@@ -19,7 +18,6 @@ const nodePhrases: Readonly<Record<WarningCode, string>> = {
   'replica/not-in-sync': 'does not replicate',
   'replica/offline': 'counts as offline',
   'replica/paused': 'does not apply writes',
-  'replica/stopped': 'has a server that does not respond',
   'replica/unreachable': 'does not reach the leader',
 };
 
@@ -45,8 +43,8 @@ const labSummaries: Readonly<Record<WarningCode, string>> = {
 };
 
 /**
- * Summarises a warning in a few words, e.g. `node-3 cannot write`. Null for a product-specific warning, which only its
- * message explains.
+ * Summarises a warning in a few words, e.g. `node-3 cannot write`. Null for a warning whose message says it better,
+ * because it names a program of the product.
  */
 export function summariseWarning(
   { node, code, database: databaseId }: Warning,
@@ -60,3 +58,30 @@ export function summariseWarning(
 
 /** Returns the first sentence of a warning's message, without a full stop. */
 export const getFirstSentence = ({ message }: Warning): string => message.replace(/\.(\s.*)?$/s, '');
+
+/** A title of this many characters takes three lines of the card. */
+const maxTitleLength = 90;
+
+/** Returns the first sentence of a warning as plain text, or only its first clause if it is too long for a title. */
+export function formatWarningTitle(warning: Warning): string {
+  const sentence = getFirstSentence(warning).replaceAll('`', '');
+  return sentence.length <= maxTitleLength ? sentence : sentence.replace(/([:;]|, (so|because|but)) .*/s, '');
+}
+
+/** Returns a warning's message without its first sentence if that is the card's title. The result can be empty. */
+export function omitTitle(warning: Warning, title: string): string {
+  const sentence = getFirstSentence(warning);
+  return sentence.replaceAll('`', '') === title ? warning.message.slice(sentence.length + 1).trim() : warning.message;
+}
+
+/**
+ * Removes the last sentence of some advice if it only repeats a button: its label, and its command.
+ */
+export function omitButtonAdvice(fix: string, command: string, label: string): string {
+  const advice = fix.replace(/\.$/, '');
+  const ending = `: \`${command}\``;
+  if (!advice.endsWith(ending)) return advice === `\`${command}\`` ? '' : fix;
+  const sentences = `${advice.slice(0, -ending.length)}.`.split(/(?<=\.) /);
+  // Any other introduction, such as "To keep its data", need not be a sentence without the command.
+  return sentences.at(-1) === `${label.replace(/…$/, '')}.` ? sentences.slice(0, -1).join(' ') : fix;
+}

@@ -1,3 +1,6 @@
+import { buildLinkOverview } from '../links/overview.ts';
+import type { LabView } from '../model/lab.ts';
+import { getTally } from '../verdict/quorum.ts';
 import { writeEffects, type WriteEffect } from '../model/incident.ts';
 import { listWriteRequirements } from '../verdict/can-write.ts';
 import type { VerdictInput } from '../verdict/verdict-types.ts';
@@ -24,4 +27,20 @@ export function getWriteEffect(lab: VerdictInput): WriteEffect {
     return failsOnlySomeWrites ? 'some' : (effectByCause[cause] ?? 'stopped');
   });
   return effects.length === 0 ? 'possible' : findWorstWriteEffect(effects);
+}
+
+/** Lists the running nodes that a partition separates from a database's leader, so that their clients cannot write. */
+export function listNodesCutFromLeader(lab: Pick<LabView, 'nodes' | 'networks' | 'databases'>): readonly string[] {
+  const { sides } = buildLinkOverview(lab);
+  // A bridge may forward the writes.
+  if (sides === null || sides.bridges.length > 0) return [];
+  const cutOffNodes = lab.databases.flatMap((database) => {
+    const { leader } = getTally(database);
+    const { reachedBy } = database.replicas.find(({ node }) => node === leader) ?? {};
+    if (reachedBy === undefined || database.traits.manager !== undefined) return [];
+    return sides.groups.flat().filter((node) => node !== leader && !reachedBy.includes(node));
+  });
+  return lab.nodes
+    .filter(({ name, state }) => state === 'running' && cutOffNodes.includes(name))
+    .map(({ name }) => name);
 }

@@ -10,7 +10,7 @@ export interface LabEvent {
    * What happened. The values depend on `type`.
    * - node: `start`, `die`, `stop`, `kill`, `pause`, `unpause`, `create`, `destroy`; `cut`, and `restore` when it is
    *   reconnected; `silent` when it stops responding, and `answers` when it responds again; `unreachable` and
-   *   `reachable` when its host is lost or back.
+   *   `reachable` when its host is lost or back; `fenced` when the node in the attribute `by` has turned it off.
    * - database: `leader`, `no-leader`, `term`, `role`, `replica-added`, `replica-removed`; `server` when a server
    *   becomes responding, silent or stopped. A database without elections has `active`, `none-active` and `split`. A
    *   leaderless one has `quorum` and `no-quorum`.

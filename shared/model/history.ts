@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { WireError } from '../errors.ts';
-import type { NodeAction } from './node-action.ts';
+import { nodeActions, type NodeAction } from './node-action.ts';
 
 /** The state of a change or a command. `interrupted` means that its process was killed, so the result is unknown. */
 const stateSchema = v.picklist(['running', 'done', 'failed', 'cancelled', 'undone', 'interrupted']);
@@ -35,6 +35,20 @@ export function toPowerChange(action: NodeAction, name: string): PowerChange | u
   return action === 'stop' || action === 'kill' ? { name, isOn: false } : undefined;
 }
 
+/**
+ * The kinds of change that the incident card tells apart. Besides the actions on nodes, these are:
+ * - `wipe`, `power` and `disk`: erased data, a power cut, and a disk that was made slow, full or failing.
+ * - `partition`, `degrade` and `heal`: links that were cut, links that were made slow or lossy, and the end of both.
+ * - `other`: a change that only its title describes, such as an action of the recipe.
+ */
+export const actVerbs = [...nodeActions, 'wipe', 'power', 'disk', 'partition', 'degrade', 'heal', 'other'] as const;
+
+/** What a change does, and the short names of the nodes that it does it to. Changes of links name no nodes. */
+export interface HistoryAct {
+  readonly verb: (typeof actVerbs)[number];
+  readonly nodes: string[];
+}
+
 /** One change of a lab, with the commands that it has begun. */
 export const historyEntry = v.object({
   id: v.string(),
@@ -47,6 +61,8 @@ export const historyEntry = v.object({
   error: v.optional(v.string()),
   /** If the change was a repair that a warning can offer, and has failed: the key that identifies this repair. */
   failedRepair: v.optional(v.string()),
+  /** A {@link HistoryAct}. Earlier releases stored none, and later ones may store other verbs. */
+  act: v.optional(v.object({ verb: v.string(), nodes: v.array(v.string()) })),
   rows: v.array(rowSchema),
   /** The starts, stops and kills that have succeeded, in order. */
   powerChanges: v.optional(v.array(powerChangeSchema)),

@@ -26,6 +26,10 @@ export const storedIncident = v.object({
   isReplaced: v.optional(v.literal(true)),
   /** The worst effect on writes during the incident, as implied by the headlines rather than measured. */
   writes: v.optional(v.picklist(writeEffects)),
+  /** Set if a partition kept the clients of one side from writing, while those of another could. */
+  hadSideWithoutWrites: v.optional(v.literal(true)),
+  /** The takeovers and fencings, oldest first, e.g. `node-2 became the primary`. Missing in older records. */
+  reactions: v.optional(v.array(v.object({ happened: v.string(), at: v.number() }))),
   /** Oldest first. */
   faults: v.array(
     v.object({
@@ -35,6 +39,8 @@ export const storedIncident = v.object({
       /** What the product itself said about the fault, e.g. in its log. */
       quote: v.nullable(v.string()),
       kind: v.optional(v.picklist(['node', 'links', 'warning'])),
+      /** The affected nodes. Missing in older records. */
+      nodes: v.optional(v.array(v.string())),
     }),
   ),
   /** The headlines, in the order in which they first appeared. */

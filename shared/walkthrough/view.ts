@@ -98,6 +98,8 @@ export interface WalkthroughView {
   readonly work: WalkthroughWork | null;
   /** Why the last `work` failed. Null again once other work starts, or the learner has done the failed work by hand. */
   readonly error: WireError | null;
+  /** Set if `error` is that of the lab's deploy, so that no step can be done. */
+  readonly hasDeployFailed?: true;
   /** Validation errors, if the walkthrough's file was edited after the start. The last valid version stays in use. */
   readonly problems: readonly ValidationProblem[];
 }

@@ -59,6 +59,7 @@ test('a healthy lab shows an informational warning in a folded card', async ({ p
   await openView(page, { ...labView(healthy), warnings: [warning] });
   const { incident } = new LabPage(page);
   await expect(incident).toHaveText('node-1 keeps logging an error');
-  await incident.getByRole('button', { name: 'Show the incident' }).click();
+  await incident.getByRole('heading').click();
   await expect(incident.getByRole('blockquote')).toHaveText(quote.text);
+  await expect(incident.getByText('keeps logging')).toHaveCount(1);
 });

@@ -32,6 +32,7 @@ test('the first lab of the README is deployed, used in a shell, broken, repaired
   await expect(lab.verdict).toHaveText('Cannot lose another node', { timeout: 60_000 });
   await lab.dock.getByRole('tab', { name: 'Recorder' }).click();
   await expect(lab.recorder).toContainText(`${leader} killed`);
+  await expect(lab.incident).toContainText(`${leader} is down; failover took`);
   await inNode(name, others[0] ?? '', 'microovn.ovn-nbctl', '--timeout=30', 'ls-add', 'meanwhile');
 
   await lab.incident.getByRole('button', { name: `Start ${leader}` }).click();

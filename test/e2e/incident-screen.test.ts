@@ -1,4 +1,5 @@
 import { expect, type Page } from '@playwright/test';
+import type { HistoryEntry } from '../../shared/model/history.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Warning } from '../../shared/model/warning.ts';
 import type { WritingView } from '../../shared/model/writing.ts';
@@ -30,8 +31,12 @@ async function canvasShare(page: Page): Promise<number> {
 test('two faults are one story with one button, and what follows from them is folded', async ({ page }) => {
   const server = await openView(page, broken());
   const { incident } = new LabPage(page);
-  await expect(incident.getByRole('heading', { level: 2 })).toHaveText('node-1 is down · node-3 cannot write');
-  await expect(incident.locator('ol li')).toHaveText([/1\s*node-1 was killed/, /2\s*node-3 cannot write/, /now/]);
+  await expect(incident.getByRole('heading', { level: 2 })).toHaveText('2 faults at once');
+  await expect(incident.locator('ol li')).toHaveText([
+    /1\s*node-1 was killed/,
+    /2\s*The disk of node-3 is full/,
+    /Now/,
+  ]);
   await expect(incident.getByRole('blockquote')).toHaveText(quote.text);
   await expect(incident).toContainText('Writes can stop if node-2 or node-3 fails.');
   await expect(page.locator('.primary')).toHaveText(['Start node-1']);
@@ -53,7 +58,7 @@ for (const nodes of [3, 50])
     expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
     const shell = await lab.openShell('node-2');
     await expect(lab.side).toHaveCount(0);
-    await expect(lab.incident).toHaveText(/^node-1 is down · node-3 cannot write\s*Start node-1\s*$/);
+    await expect(lab.incident).toHaveText(/^2 faults at once\s*Start node-1\s*$/);
     expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
     expect(await shell.rows.locator('> div').count()).toBeGreaterThanOrEqual(16);
   });
@@ -169,7 +174,7 @@ test('in a small window, the card names what is out of view, and the keyboard ge
   await page.setViewportSize({ width: 1024, height: 560 });
   await openView(page, broken());
   const { incident } = new LabPage(page);
-  const more = incident.getByRole('button', { name: /^More below: .*At risk$/ });
+  const more = incident.getByRole('button', { name: /^More below/ });
   await expect(more).toBeVisible();
   await expectAccessible(page, 'a card that scrolls');
   await expect(async () => {
@@ -177,5 +182,53 @@ test('in a small window, the card names what is out of view, and the keyboard ge
     await expect(more).toHaveCount(0, { timeout: 500 });
   }).toPass();
   await expect(incident.getByText('Writes can stop if')).toBeInViewport({ ratio: 1 });
-  await expect(incident.getByRole('group', { name: /^node-1 is down/ })).toBeFocused();
+  await expect(incident.getByRole('group', { name: '2 faults at once' })).toBeFocused();
+});
+
+/** Opens a lab whose command history has one entry, which began five seconds ago. */
+async function openAfter(page: Page, view: LabView, entry: Partial<HistoryEntry>) {
+  const server = await openView(page, view);
+  const times = { startedAt: view.at - 5000, endedAt: view.at - 4000 };
+  server.history = {
+    entries: [{ id: 'a', kind: 'action', title: 'A change', state: 'done', rows: [], ...times, ...entry }],
+  };
+  await page.reload();
+  return new LabPage(page).incident;
+}
+
+test('a wipe is told as what the user did, and neither its warning nor its repair appears twice', async ({ page }) => {
+  const crash: Warning = {
+    code: 'replica/crashing',
+    node: 'node-3',
+    message: 'OVN NB keeps crashing on node-3.',
+    fix: 'It has lost its data. Replace node-3: `quorate member replace microovn-1 node-3`',
+    remedies: [{ do: 'replace-member', node: 'node-3' }],
+    quote,
+  };
+  const view = { ...labView(healthy), warnings: [crash, { ...crash, database: 'nb' }] };
+  const incident = await openAfter(page, view, { act: { verb: 'wipe', nodes: ['node-3'] } });
+  await expect(incident).toContainText(/What you did.*You wiped the data of node-3.*An empty node takes its place/s);
+  const text = await incident.innerText();
+  for (const phrase of ['keeps crashing', 'Replace node-3', 'lost its data', quote.text])
+    expect(text.split(phrase), phrase).toHaveLength(2);
+});
+
+test('a drill of another process is named, and has no repair', async ({ page }) => {
+  const incident = await openAfter(page, broken(), { kind: 'drill', state: 'running', endedAt: null });
+  await expect(incident).toContainText(/Quorate is running a drill.*node-1 was killed in a drill/s);
+  await expect(incident.getByRole('button', { name: 'Start node-1' })).toHaveCount(0);
+});
+
+test('a walkthrough has no repair button beside it, and no step after a failed deploy', async ({ page }) => {
+  const server = await openView(page, broken());
+  const start = page.getByRole('button', { name: 'Start node-1' });
+  await expect(start).toBeVisible();
+  server.walkthrough(walkthroughAt('microovn-1', 1));
+  await expect(start).toBeHidden();
+  const error = { code: 'internal', message: 'No space is left.' } as const;
+  server.walkthrough(walkthroughAt('microovn-1', 0, { error, hasDeployFailed: true }));
+  await expect(page.getByText('The lab could not be deployed')).toBeVisible();
+  await expect(page.getByRole('button', { name: /^Run/ })).toHaveCount(0);
+  await page.getByRole('button', { name: 'Deploy again' }).click();
+  await expect.poll(() => server.calls.map(({ name }) => name)).toContain('walkthrough.jump');
 });

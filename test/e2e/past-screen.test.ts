@@ -144,6 +144,6 @@ test('the bars of the recorder line up with its marks when a view arrives betwee
   server.push({ ...labView(then), at: view.at + 20_000 });
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, killed/);
   const xOf = async (selector: string) => (await page.getByRole('slider').locator(selector).last().boundingBox())?.x;
-  // The leader was lost 0.3 s after the kill, which is about one pixel.
-  expect(Math.abs(Number(await xOf('.gap')) - Number(await xOf('.line.danger')))).toBeLessThan(4);
+  // The leader was lost 0.3 s after the kill, which is at most 18 pixels. A stale clock would make it hundreds.
+  expect(Math.abs(Number(await xOf('.gap')) - Number(await xOf('.line.danger')))).toBeLessThan(20);
 });

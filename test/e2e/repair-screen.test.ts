@@ -199,12 +199,12 @@ test('a refusal shows its reason first, and the question before a forced repair 
   await expect(dialog.getByRole('button', { name: 'Make node-1 a standby by force' })).toBeVisible();
 });
 
-test('a healthy lab has no button, and one that is too small offers another node with its effect', async ({ page }) => {
+test('a healthy lab has no card, even if it is too small to lose a node', async ({ page }) => {
   const server = await openScreen(page);
   await expect(buttons(page)).toHaveCount(0);
   server.push(labView({ nodes: 2 }));
-  await buttons(page).getByText('Add node…').click();
-  await expect(page.getByRole('dialog')).toContainText('creates one more node and joins it to the cluster');
+  await expect(nodeOn(page, 'node-3')).toHaveCount(0);
+  await expect(new LabPage(page).incident).toHaveCount(0);
 });
 
 for (const [colorScheme, width] of [

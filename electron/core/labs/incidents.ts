@@ -85,8 +85,8 @@ export class IncidentRecorder {
     if (incident === null) return;
     const durationMs = incident.until - incident.at;
     if (durationMs < incidentGapMs) return;
-    const fingerprint = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
-      [at, isRepaired, isReplaced, writes, faults.length].join();
+    const fingerprint = ({ at, isRepaired, isReplaced, writes, faults, reactions }: StoredIncident) =>
+      [at, isRepaired, isReplaced, writes, faults.length, reactions?.length].join();
     const isSameApartFromDuration = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
     const minGrowthMs = isFinal ? 1 : storeIntervalMs;
     if (isSameApartFromDuration && incident.until - lastStored.until < minGrowthMs) return;

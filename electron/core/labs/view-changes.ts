@@ -2,6 +2,7 @@ import { formatLinkEnds, buildLinkOverview, summariseLinkOverview } from '../../
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
+import { findFencer } from '../../../shared/model/fencing.ts';
 import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
@@ -37,6 +38,7 @@ export class ViewChanges {
       ...this.#diffMembers(view),
       ...entityEvents,
       ...this.#diffNodes(view),
+      ...this.#diffFencings(view),
     ];
   }
 
@@ -248,6 +250,16 @@ export class ViewChanges {
       const was = this.#replaceLastValue(`node ${node.name}`, state);
       if (was === undefined || was === state) return [];
       return [{ type: 'node', action: state, actor_id: node.id, actor_name: node.name, attributes: {} }];
+    });
+  }
+
+  /** Returns an event for each node that has been fenced. To the engine, that is an ordinary exit. */
+  #diffFencings(view: LabView): readonly EventDraft[] {
+    return view.nodes.flatMap(({ id, name }): readonly EventDraft[] => {
+      const by = findFencer(view, name) ?? '';
+      const was = this.#replaceLastValue(`fencer ${name}`, by);
+      if (by === '' || by === was) return [];
+      return [{ type: 'node', action: 'fenced', actor_id: id, actor_name: name, attributes: { by } }];
     });
   }
 

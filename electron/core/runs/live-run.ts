@@ -75,6 +75,10 @@ export class LiveRun {
     return this.plan.lab;
   }
 
+  get act(): RunPlan['act'] {
+    return this.plan.act;
+  }
+
   get kind(): RunKind {
     return this.plan.kind;
   }

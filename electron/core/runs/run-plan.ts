@@ -2,6 +2,7 @@ import type { LoadResult } from '../../../shared/model/data.ts';
 import type { DrillView } from '../../../shared/model/drill.ts';
 import type { LabError } from '../../../shared/errors.ts';
 import type { ExperimentView } from '../../../shared/model/experiment.ts';
+import type { HistoryAct } from '../../../shared/model/history.ts';
 import type { NodeWork } from '../../../shared/model/node-work.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 import type { RunKind } from '../../../shared/model/run.ts';
@@ -42,6 +43,8 @@ export interface RunPlan {
   readonly title: string;
   /** This change expressed as a remedy, i.e. in the form in which a warning would offer it. */
   readonly equivalentRemedy?: Remedy;
+  /** The fault that the run injects, for the command history. */
+  readonly act?: HistoryAct;
   /** The nodes that the whole run works on, so that their state is not shown as a fault meanwhile. */
   readonly work?: NodeWork | undefined;
   /** The name of the snapshot that the run takes or restores. */

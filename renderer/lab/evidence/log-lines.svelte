@@ -20,7 +20,6 @@
     <Quote
       quote={{ node: nodes[0], text, log: { file, at: lastAt } }}
       caption="{namesNodes ? formatNodeList(nodes) : file} · {describeRepetition(line)}"
-      isClamped
     />
   {/each}
 </div>

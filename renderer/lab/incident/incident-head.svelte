@@ -21,7 +21,7 @@
 
   const incidentState = getIncident();
   const words = labWords.incident;
-  const [recommendedRepair] = $derived(incident.safeRepairs);
+  const recommendedRepair = $derived(incident.mainRepair);
 
   /**
    * Folds or unfolds the card. That can move it between the canvas and the side column, so the focus is restored
@@ -35,7 +35,16 @@
 </script>
 
 <div class="head" class:line={isSingleLine}>
-  <h2 class:cut={isSingleLine} title={incident.title}><Unbroken text={incident.title} /></h2>
+  <!-- The keyboard has the button beside the title. -->
+  <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
+  <h2
+    class:cut={isSingleLine}
+    class:opens={incidentState.isFolded}
+    title={incident.title}
+    onclick={incidentState.isFolded ? () => void toggle() : undefined}
+  >
+    <Unbroken text={incident.title} />
+  </h2>
   {#if incidentState.isFolded && recommendedRepair !== undefined}
     <div class="repair" role="group" aria-label={words.repairs}>
       <RepairButton repair={recommendedRepair} isPrimary small={isSingleLine} />
@@ -64,11 +73,14 @@
     grid-template-columns: minmax(0, 1fr) auto;
     gap: 8px;
     align-items: start;
-    padding: 14px 14px 12px 20px;
+    padding: 12px 10px 8px 16px;
   }
   h2 {
     padding-top: 2px;
     overflow-wrap: anywhere;
+  }
+  .opens {
+    cursor: pointer;
   }
   .repair {
     display: grid;

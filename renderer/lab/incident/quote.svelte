@@ -1,30 +1,26 @@
 <script lang="ts">
   import type { Quote } from '../../../shared/model/quote.ts';
   import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
-  import Unbroken from '../../parts/unbroken.svelte';
   import { getLogs } from '../dock/logs-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import { shortenQuote } from './quote-text.ts';
 
   /**
    * A quotation of the product's own message under a warning, with its source and, if it is from a log, a link to that
-   * line.
+   * line. It takes at most three lines.
    */
   interface Props {
     quote: Quote;
     /** Replaces the quote's source. */
-    caption?: string;
-    /** Whether to show at most three lines. The log has the rest. */
-    isClamped?: boolean;
+    caption?: string | undefined;
   }
-  let { quote, caption, isClamped = false }: Props = $props();
+  let { quote, caption }: Props = $props();
 
   const logs = getLogs();
 </script>
 
 <figure>
-  <blockquote class:clamped={isClamped}>
-    {#if isClamped}{quote.text}{:else}<Unbroken text={quote.text} />{/if}
-  </blockquote>
+  <blockquote title={quote.text}>{shortenQuote(quote.text)}</blockquote>
   <figcaption>
     {caption ?? describeQuoteSource(quote)}
     {#if quote.log !== undefined}
@@ -55,8 +51,6 @@
     font: 12px/16px var(--mono);
     overflow-wrap: anywhere;
     user-select: text;
-  }
-  .clamped {
     display: -webkit-box;
     overflow: hidden;
     -webkit-box-orient: vertical;

@@ -4,7 +4,7 @@ import { writingWords } from '../writing/words.ts';
 
 const words = writingWords.risks;
 
-/** A line under "At risk" in the incident card. */
+/** A line under "Now" in the incident card. */
 export interface RiskLine {
   readonly mark: MarkKind;
   readonly text: string;

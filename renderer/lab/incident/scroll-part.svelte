@@ -79,7 +79,7 @@
     gap: 6px;
     align-items: center;
     min-height: 24px;
-    padding: 0 20px;
+    padding: 0 16px;
     border: 0;
     background: var(--sunken);
     color: var(--accent);

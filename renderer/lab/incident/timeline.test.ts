@@ -1,45 +1,125 @@
 import { expect, it } from 'vitest';
-import type { IncidentFault } from '../../../shared/incident/faults.ts';
+import { attributeFaults, listUserActs } from '../../../shared/incident/acts.ts';
+import { analyseFaults } from '../../../shared/incident/faults.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
+import type { HistoryAct, HistoryEntry } from '../../../shared/model/history.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
+import type { WritePause } from '../../../shared/model/writing.ts';
 import { buildRecorderEvent, nb, sampleRecordingStartedAt } from '../../../test/fakes/renderer/record.ts';
-import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
+import { buildViewWithLinkFaults, partitionFaults } from '../../../test/fakes/shared/linked.ts';
+import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { buildIncidentTimeline } from './timeline.ts';
 
-const lab = { databases: [activeBackup(['active', 'active'])], at: sampleRecordingStartedAt + 100_000 };
-const fault = (kind: IncidentFault['kind'], happened: string, seconds: number, ...nodes: string[]): IncidentFault => {
-  return {
-    key: happened,
-    kind,
-    nodes,
-    stateText: '',
-    eventText: happened,
-    at: sampleRecordingStartedAt + seconds * 1000,
-    warnings: [],
-  };
+const at = (seconds: number) => sampleRecordingStartedAt + seconds * 1000;
+const did = (seconds: number, verb: HistoryAct['verb'], ...nodes: string[]): HistoryEntry => {
+  const times = { startedAt: at(seconds), endedAt: at(seconds + 0.2) };
+  return { id: verb, kind: 'action', title: 'Promote', state: 'done', rows: [], act: { verb, nodes }, ...times };
 };
-const told = (events: readonly LabEvent[], ...faults: IncidentFault[]) =>
-  buildIncidentTimeline(lab, faults, events).map(({ faultNumber, text }) => `${faultNumber ?? '-'} ${text}`);
-const node = (seconds: number, action: string) => buildRecorderEvent(seconds, 'node', action, 'node-1');
-const active = (seconds: number, name: string) => buildRecorderEvent(seconds, 'database', 'active', nb, { node: name });
-const split = (seconds: number) => buildRecorderEvent(seconds, 'database', 'split', nb);
-const partition = (seconds: number) => buildRecorderEvent(seconds, 'link', 'change', 'Partition a | b', { is: 'cut' });
-const heal = (seconds: number) => buildRecorderEvent(seconds, 'link', 'heal', 'all links', { is: '' });
+const database = (seconds: number, action: string, attributes = {}) =>
+  buildRecorderEvent(seconds, 'database', action, nb, attributes);
+const leads = (seconds: number, node: string) => database(seconds, 'leader', { node });
+const opened = (seconds: number) => buildRecorderEvent(seconds, 'recorder', 'start', 'a');
+const killed = (seconds: number) => ({ state: 'stopped', ended: 'killed', since: at(seconds) }) as const;
+const before = [opened(0), leads(1, 'node-1')];
+const failover = (seconds: number) => [...before, database(10.1, 'no-leader'), leads(10 + seconds, 'node-2')];
+const kill = did(10, 'kill', 'node-1');
+const raft = { ...cluster(['up', 'up', 'up']), electionTimer: 16_000 };
 
-it('keeps the partition that has led to a split, but nothing from before the lab was last well', () => {
-  const before = [active(0, 'node-1'), node(1, 'kill'), node(1.1, 'die'), node(5, 'start')];
-  const events = [...before, partition(20), split(30), heal(40), partition(200)];
-  expect(told(events, fault('warning', 'A second primary', 30))).toEqual([
-    '- Partition a | b',
-    '1 A second primary',
-    '- Links healed',
+function buildLab(nodes: readonly Partial<NodeView>[], more: Partial<LabView> = {}): LabView {
+  const view = { ...buildViewWithLinkFaults([raft], []), ...more };
+  return { ...view, nodes: view.nodes.map((node, index) => ({ ...node, ...nodes[index] })), at: at(1000) };
+}
+
+function build(lab: LabView, events: LabEvent[], history: HistoryEntry[] = [], writePause: WritePause | null = null) {
+  const acts = listUserActs(history, lab.at);
+  const faults = attributeFaults(lab, analyseFaults(lab, events).faults, acts, events);
+  return buildIncidentTimeline({ lab, events, acts, faults, writePause, writtenDatabase: 'nb' });
+}
+
+const tell = (...input: Parameters<typeof build>) =>
+  build(...input).rows.map(({ icon, afterMs, text, warnings }) => {
+    const offset = afterMs === undefined ? '-' : `+${afterMs / 1000}`;
+    return `${typeof icon === 'number' ? icon : offset} ${warnings?.[0]?.message ?? text}`;
+  });
+
+it('tells a kill, the outage and the takeover, with the timer that explains the wait', () => {
+  expect(build(buildLab([killed(10)]), failover(16), [kill], { from: at(9.9), to: at(27) })).toMatchObject({
+    failoverMs: 16_000,
+    rows: [
+      { section: 'did', icon: 1, text: 'You killed node-1', details: ['It was the leader.'] },
+      { text: 'Writes stopped', afterMs: 0, areWritesFailing: true },
+      { text: 'OVN NB lost its leader', afterMs: 100 },
+      { text: 'node-2 became the leader', explanation: expect.stringMatching(/timer of OVN NB is 16\ss/) },
+      { text: 'Writes resumed', afterMs: 17_000, areWritesFailing: false },
+    ],
+  });
+});
+
+it('has a takeover above the first write after it, even if the client noticed it first', () => {
+  const rows = tell(buildLab([killed(10)]), failover(16.5), [kill], { from: at(10), to: at(26) });
+  expect(rows.slice(-2)).toEqual(['+15.999 node-2 became the leader', '+16 Writes resumed']);
+});
+
+it('explains no wait by a timer that is unknown, or that cannot have expired', () => {
+  const withoutTimer = buildLab([killed(10)], { databases: [{ ...raft, electionTimer: null }] });
+  for (const { rows } of [build(withoutTimer, failover(16)), build(buildLab([killed(10)]), failover(2))])
+    expect(rows.map((row) => 'explanation' in row)).toEqual([false, false, false]);
+});
+
+it('does not blame the user for an exit long after their kill, or after a kill that failed', () => {
+  expect(tell(buildLab([killed(60)]), [], [kill])).toEqual(['1 node-1 was killed']);
+  expect(tell(buildLab([killed(10)]), [], [{ ...kill, state: 'failed' }])).toEqual(['1 node-1 was killed']);
+});
+
+it('tells the kill of a zone once', () => {
+  const lab = buildLab([{ ...killed(10), zone: 'east' }, { ...killed(11), zone: 'east' }, { zone: 'west' }]);
+  expect(tell(lab, [], [kill, did(11, 'kill', 'node-2')])).toEqual(['1 You killed east']);
+});
+
+it('puts a crash down to a wipe, unless the server has worked since', () => {
+  const lab = buildLab([], { warnings: [{ code: 'replica/crashing', node: 'node-2', message: 'It crashes.' }] });
+  const wipe = [did(10, 'wipe', 'node-2')];
+  expect(tell(lab, before, wipe)).toEqual(['1 You wiped the data of node-2', '- node-1 is still the leader']);
+  const relapse = database(900, 'server', { node: 'node-2', was: 'responding', is: 'stopped' });
+  expect(tell(lab, [relapse], wipe)).toEqual(['1 It crashes.']);
+});
+
+it('has a partition from before the lab was opened above its fencing, and invents no takeover', () => {
+  const fencing = { favouredNode: null, fencedNodes: [{ node: 'node-3', by: 'node-1' }], awaitedNodes: [] };
+  const lab = buildLab(
+    [{}, {}, killed(15)],
+    buildViewWithLinkFaults([{ ...raft, fencing }], partitionFaults([3], [1, 2])),
+  );
+  expect(tell(lab, [opened(50), leads(51, 'node-1')], [did(10, 'partition')])).toEqual([
+    '1 You cut node-3 off from node-1 and node-2',
+    '+5 node-1 fenced node-3',
   ]);
 });
 
-it('has the promotion after a kill, and no fault twice', () => {
-  const events = [active(0, 'node-1'), node(10, 'kill'), node(10.1, 'die'), active(20, 'node-2'), partition(30)];
-  expect(told(events, fault('node', 'node-1 was killed', 10.1, 'node-1'), fault('links', 'Cut', 30))).toEqual([
-    '1 node-1 was killed',
-    '- node-2 became the active server',
-    '2 Cut',
+it('counts a promotion by hand from that act, and calls it no failover', () => {
+  const input: Parameters<typeof build> = [buildLab([killed(10)]), failover(52), [kill, did(60, 'other', 'node-2')]];
+  expect(tell(...input).slice(2)).toEqual(['- You ran "Promote"', '+2 node-2 became the leader']);
+  expect(build(...input).failoverMs).toBeNull();
+});
+
+it('shows at most five reactions', () => {
+  const elections = Array.from({ length: 20 }, (_, index) => leads(20 + 5 * index, `node-${2 + (index % 2)}`));
+  expect(tell(buildLab([killed(10)]), [...before, ...elections])).toHaveLength(6);
+});
+
+it('keeps the partition that has led to a split, but nothing from before the lab was last well', () => {
+  const warnings = [{ code: 'database/split', database: 'nb', message: 'It is split.' }] as const;
+  const events = [
+    buildRecorderEvent(1, 'node', 'die', 'node-1'),
+    buildRecorderEvent(5, 'node', 'start', 'node-1'),
+    buildRecorderEvent(20, 'link', 'change', 'Partition a | b', { is: 'cut' }),
+    database(30, 'split', { was: 'node-1' }),
+    buildRecorderEvent(40, 'link', 'heal', 'all links', { is: '' }),
+  ];
+  expect(tell(buildLab([], { databases: [activeBackup(['active', 'active'])], warnings }), events)).toEqual([
+    '- Partition a | b',
+    '1 It is split.',
+    '- Links healed',
   ]);
 });

@@ -60,7 +60,7 @@ export function getMarkCentre(mark: RecorderMark, toAxisFraction: (at: number) =
   );
 }
 
-/** Selects the marks that fit on the axis without overlapping. Dangerous events have priority, then later events. */
+/** Selects the marks that fit on the axis without overlapping. Faults come first, then dangerous and later events. */
 export function selectFittingMarks<T extends RecorderMark>(
   marks: readonly T[],
   toAxisFraction: (at: number) => number,
@@ -69,7 +69,9 @@ export function selectFittingMarks<T extends RecorderMark>(
   const occupiedRanges: [number, number][] = [];
   const selected = new Set<T>();
   // The sort is stable, so later marks stay first among those of equal danger.
-  const byPriority = [...marks].reverse().sort((a, b) => Number(b.isDanger) - Number(a.isDanger));
+  const byPriority = [...marks]
+    .reverse()
+    .sort((a, b) => Number('faultNumber' in b) - Number('faultNumber' in a) || Number(b.isDanger) - Number(a.isDanger));
   for (const mark of byPriority) {
     const x = getMarkCentre(mark, toAxisFraction, axisWidth);
     const halfWidth = getMarkHalfWidth(mark);

@@ -167,3 +167,8 @@ it('does not call a refused action failed', () => {
     buildRecorderMarks([buildRecorderEvent(1, 'run', 'end', 'Promote', { state: 'failed', ...more })])[0]?.label;
   expect([end({ refused: 'true' }), end({})]).toEqual(['Promote: refused', 'Promote: failed']);
 });
+
+it('calls the exit of a fenced node a fencing', () => {
+  const events = [buildRecorderEvent(1, 'node', 'die', 'node-1'), buildRecorderEvent(4, 'node', 'fenced', 'node-1')];
+  expect(buildRecorderMarks(events).map(({ label }) => label)).toEqual(['node-1 fenced']);
+});

@@ -1,5 +1,5 @@
 import { changeSettleMs, getEventTime } from '../../../shared/incident/onset.ts';
-import type { IncidentFault } from '../../../shared/incident/faults.ts';
+import { isDuringAct, isTrialKind, type AttributedFault } from '../../../shared/incident/acts.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
@@ -152,14 +152,25 @@ function collectEngineShutdownEvents(events: readonly LabEvent[]): ReadonlySet<L
 class MarkCollector {
   readonly marks: RecorderMark[] = [];
   readonly #lastFaultByNode = new Map<string, MarkedFault>();
+  readonly #lastExitByNode = new Map<string, MarkedFault | undefined>();
   #lastLinkEvent: { readonly at: number; readonly markIndex: number } | null = null;
 
   addNodeMark({ actor_name: node, action }: LabEvent, mark: RecorderMark): void {
+    if (action === 'fenced') return this.#relabelExit(node, mark);
     if (action === 'answers') return this.#addRespondsAgainMark(node, mark);
-    if (['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(action))
-      return this.#addFaultMark(node, mark, /* isOnlyUnresponsive */ action === 'silent');
+    if (['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(action)) {
+      this.#addFaultMark(node, mark, /* isOnlyUnresponsive */ action === 'silent');
+      if (action === 'die') this.#lastExitByNode.set(node, this.#lastFaultByNode.get(node));
+      return;
+    }
     if (['start', 'unpause', 'restore'].includes(action)) this.#lastFaultByNode.delete(node);
     this.marks.push(mark);
+  }
+
+  /** A fencing is reported some time after the exit that it has caused. */
+  #relabelExit(node: string, { label }: RecorderMark): void {
+    const exit = this.#lastExitByNode.get(node);
+    if (exit !== undefined) this.marks[exit.markIndex] = { at: exit.at, label, isDanger: true };
   }
 
   /**
@@ -214,20 +225,27 @@ class MarkCollector {
  */
 export function addFaultNumbers(
   marks: readonly RecorderMark[],
-  faults: readonly Pick<IncidentFault, 'kind' | 'at' | 'nodes'>[],
+  faults: readonly (Pick<AttributedFault, 'kind' | 'at' | 'nodes'> & Partial<AttributedFault>)[],
 ): readonly RecorderMark[] {
-  const faultMarks = faults.map(({ kind, at, nodes }) =>
+  const faultMarks = faults.map(({ kind, at, nodes, act }) =>
     marks.findLast(
       (mark) =>
         mark.isDanger &&
         at !== null &&
-        Math.abs(mark.at - at) < changeSettleMs &&
+        (Math.abs(mark.at - at) < changeSettleMs ||
+          (act !== undefined && !isTrialKind(act.verb) && isDuringAct(act, mark.at))) &&
         (kind === 'links' || nodes.some((node) => mark.label.startsWith(`${node} `))),
     ),
   );
-  return marks.map((mark) =>
-    faultMarks.includes(mark) ? { ...mark, faultNumber: faultMarks.indexOf(mark) + 1 } : mark,
-  );
+  return marks.map((mark) => {
+    const index = faultMarks.indexOf(mark);
+    const fault = faults[index];
+    if (fault === undefined) return mark;
+    // The engine's event names only one node of a zone, and knows a wipe only as an exit.
+    const groupLabel = fault.nodes.length > 1 ? fault.eventText : undefined;
+    const label = fault.act?.verb === 'wipe' ? fault.act.title : groupLabel;
+    return { ...mark, label: label ?? mark.label, faultNumber: index + 1 };
+  });
 }
 
 /** Whether the event at `index` is a `kill` that belongs to a normal stop, because a `stop` follows it. */

@@ -8,6 +8,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
+  import { findFrameStart } from './framing.ts';
   import { buildRecorderLanes, listLaneSubjects } from './lanes.ts';
   import { listEventsNear, buildRecorderMarks, addFaultNumbers, findAdjacentEventTime } from './marks.ts';
   import Tracks from './tracks.svelte';
@@ -47,7 +48,7 @@
    */
   const timeRange = $derived(
     drill === null || drill.at === null
-      ? { fitFrom: firstEventAt, minSpanMs: 60_000 }
+      ? { fitFrom: findFrameStart(lab.events, incidentState.startedAt, lab.presentTime), minSpanMs: 20_000 }
       : { fitFrom: drill.at - 1000, minSpanMs: 10_000 },
   );
   /**

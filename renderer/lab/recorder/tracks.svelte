@@ -9,6 +9,7 @@
   import { labWords } from '../words.ts';
   import { formatAxisTimes, type RecorderMark } from './axis.ts';
   import DrillLanes from './drill-lanes.svelte';
+  import { fitBarLabel } from './framing.ts';
   import type { RecorderLane } from './lanes.ts';
   import { describeLabEvent } from './marks.ts';
   import type { RecorderWindow } from './window.svelte.ts';
@@ -42,13 +43,11 @@
 
   const lab = getLab();
   const words = labWords.recorder;
-  const minLabelWidthPx = 44;
   const [zoomOutFactor, zoomInFactor] = [1.25, 0.8];
   const axisTimes = $derived(timeWindow.axisTimes);
   const timeLabels = $derived(formatAxisTimes(axisTimes, formatTimeOfDay));
-  /** Whether a bar is wide enough for its label. Otherwise the label is only in the bar's tooltip. */
-  const isLabelFitting = (from: number, to: number): boolean =>
-    (timeWindow.toFraction(to) - timeWindow.toFraction(from)) * timeWindow.widthPx > minLabelWidthPx;
+  const getVisibleWidthPx = (from: number, to: number): number =>
+    (Math.min(1, timeWindow.toFraction(to)) - Math.max(0, timeWindow.toFraction(from))) * timeWindow.widthPx;
   const isVisible = (from: number, to = from): boolean => to >= timeWindow.from && from <= timeWindow.to;
   /** The past time that the lab screen shows, or null while it is live. */
   const cursor = $derived(lab.pastViews.cursor);
@@ -129,7 +128,7 @@
               bar.from,
             )})"
           >
-            {isLabelFitting(Math.max(bar.from, timeWindow.from), Math.min(end, timeWindow.to)) ? bar.label : ''}
+            {fitBarLabel(bar.label, getVisibleWidthPx(bar.from, end))}
           </span>
         {/if}
       {/each}

@@ -7,8 +7,8 @@ export interface RecorderWindowInput {
   readonly present: number;
   readonly cursor: number | null;
   /**
-   * The time from which the window should show everything: the start of the drill, or the first event. Null if there is
-   * neither.
+   * The time from which the window should show everything: the start of the drill, the incident or the recording. Null
+   * if there is none.
    */
   readonly fitFrom: number | null;
   /** The shortest span to show, in milliseconds. */

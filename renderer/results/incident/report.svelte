@@ -7,7 +7,7 @@
   import { resultWords } from '../words.ts';
 
   /**
-   * The report of an incident on the Results page: its faults in order, and each headline with how long it was shown.
+   * The report of an incident on the Results page: its faults, the cluster's reactions, and its headlines.
    */
   interface Props {
     incident: StoredIncident;
@@ -26,15 +26,26 @@
 
 <Part title={words.faultsTitle}>
   <ol>
-    {#each incident.faults as { happened: description, at, quote } (description)}
+    {#each incident.faults as { happened: description, at, quote }, index (index)}
       <li>
         <time class="dim">{formatTimeOfDay(at)}</time>
         <span><Unbroken text={description} /></span>
-        {#if quote !== null}<code class="sub"><Unbroken text={quote} /></code>{/if}
+        {#if quote !== null && incident.faults.findIndex((one) => one.quote === quote) === index}<code class="sub">
+            <Unbroken text={quote} />
+          </code>{/if}
       </li>
     {/each}
   </ol>
 </Part>
+{#if incident.reactions?.length}
+  <Part title={words.reactionsTitle}>
+    <ol>
+      {#each incident.reactions as { happened, at }, index (index)}
+        <li><time class="dim">{formatTimeOfDay(at)}</time><span><Unbroken text={happened} /></span></li>
+      {/each}
+    </ol>
+  </Part>
+{/if}
 <MarkedList title={words.headlinesTitle} lines={headlineRows} />
 
 <style>

@@ -41,11 +41,12 @@ function describeEnd({ isRepaired, isReplaced, until }: StoredIncident): string 
  * headlines, and it takes a client to measure an outage.
  */
 export const incidentText: ResultKindFormatter<StoredIncident> = {
-  getOutcome: ({ headlines, faults, writes: effectOnWrites }) => {
+  getOutcome: ({ headlines, faults, writes: effectOnWrites, hadSideWithoutWrites }) => {
     const worst = findWorstHeadline(headlines);
     const severity = worst === undefined ? 'warn' : worst.ground;
     const cause = describeCause(faults);
-    const title = effectOnWrites === undefined ? cause : words.title(cause, effectOnWrites);
+    const formatTitle = effectOnWrites === 'some' && hadSideWithoutWrites ? words.oneSidedTitle : words.title;
+    const title = effectOnWrites === undefined ? cause : formatTitle(cause, effectOnWrites);
     return { mark: severity === 'none' ? null : severity, title };
   },
   getSubject: ({ headlines }) => {

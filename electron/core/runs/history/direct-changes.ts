@@ -1,5 +1,5 @@
-import { toPowerChange } from '../../../../shared/model/history.ts';
-import type { LinksChanged } from '../../../../shared/model/link.ts';
+import { toPowerChange, type HistoryAct } from '../../../../shared/model/history.ts';
+import type { LinkInput, LinksChanged } from '../../../../shared/model/link.ts';
 import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
 import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
 import type { CallInput } from '../../../../shared/rpc/rpc.ts';
@@ -49,25 +49,31 @@ export class DirectChanges {
 
   /** Performs an action on one node; see {@link actOnNode}. */
   actOnNode(lab: string, node: string, action: NodeAction): Promise<void> {
-    return this.#runNodeAction(lab, `${nodeVerbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
+    return this.#runNodeAction(lab, action, node, (deps) => actOnNode(deps, lab, node, action));
   }
 
   /** Stops, starts or restarts all nodes; see {@link actOnLab}. */
   actOnLab(lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
-    return this.#runNodeAction(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
+    return this.#runNodeAction(lab, action, null, (deps) => actOnLab(deps, lab, action));
   }
 
   /** Sets link faults; see {@link setLinks}. */
   setLinks(input: CallInput<'links.set'>, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#changeLinks(input, '`quorate link` with `--force`', signal, (deps, options) =>
-      setLinks(deps, input, options),
+    return this.#changeLinks(
+      { ...input, verb: classifyLinkChange(input.links) },
+      '`quorate link` with `--force`',
+      signal,
+      (deps, options) => setLinks(deps, input, options),
     );
   }
 
   /** Partitions the lab's network; see {@link partitionLab}. */
   partition(input: CallInput<'links.partition'>, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#changeLinks(input, '`quorate partition` with `--force`', signal, (deps, options) =>
-      partitionLab(deps, input, options),
+    return this.#changeLinks(
+      { ...input, verb: 'partition' },
+      '`quorate partition` with `--force`',
+      signal,
+      (deps, options) => partitionLab(deps, input, options),
     );
   }
 
@@ -78,8 +84,11 @@ export class DirectChanges {
     const engine = await this.deps.engine.getForLab(lab);
     const healedDiskNodes = await healDisks({ engine, labs: this.deps.labs }, lab);
     if (healedDiskNodes.length > 0) await this.#recordHealedDisks(lab, healedDiskNodes);
-    const result = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
-      healLinks(deps, lab, options),
+    const result = await this.#changeLinks(
+      { ...input, verb: 'heal' },
+      `\`quorate heal ${lab} --force\``,
+      signal,
+      (deps, options) => healLinks(deps, lab, options),
     );
     return healedDiskNodes.length === 0 ? result : { ...result, disks: healedDiskNodes };
   }
@@ -94,7 +103,9 @@ export class DirectChanges {
 
   /** Makes timed link faults permanent; see {@link makeLinkFaultsPermanent}. */
   makeLinksPermanent(lab: string, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#recordLinkChange(lab, { signal }, (deps, options) => makeLinkFaultsPermanent(deps, lab, options));
+    return this.#recordLinkChange(lab, 'other', { signal }, (deps, options) =>
+      makeLinkFaultsPermanent(deps, lab, options),
+    );
   }
 
   /**
@@ -103,7 +114,7 @@ export class DirectChanges {
    * @param forceCommand the command that skips the guard, which a refusal suggests
    */
   async #changeLinks(
-    { lab, force }: Pick<CallInput<'links.heal'>, 'lab' | 'force'>,
+    { lab, force, verb }: Pick<CallInput<'links.heal'>, 'lab' | 'force'> & Pick<HistoryAct, 'verb'>,
     forceCommand: string,
     signal: AbortSignal,
     work: (deps: LinkDeps, options: LinkChangeHooks) => Promise<LinksChanged>,
@@ -116,7 +127,7 @@ export class DirectChanges {
       if (force === true) return;
       mustGuardExpiry = (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
-    const result = await this.#recordLinkChange(lab, { signal, beforeChange: guardEdit }, work);
+    const result = await this.#recordLinkChange(lab, verb, { signal, beforeChange: guardEdit }, work);
     if (mustGuardExpiry) await checks?.startTimedLinksJob(lab);
     return result;
   }
@@ -124,27 +135,34 @@ export class DirectChanges {
   /** Runs a change of link faults, and records its title and commands in one entry of the command history. */
   async #recordLinkChange(
     lab: string,
+    verb: HistoryAct['verb'],
     options: LinkChangeHooks,
     work: (deps: LinkDeps, options: LinkChangeHooks) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
     const { labs, images } = this.deps;
     const deps = { engine: await this.deps.engine.getForLab(lab), labs, images };
     // The title is not known until the change is planned; see `onTitle` below.
-    const entry = new DirectEntry('', (updatedEntry) => this.history.store(lab, updatedEntry));
+    const entry = new DirectEntry('', (updatedEntry) => this.history.store(lab, updatedEntry), { verb, nodes: [] });
     const onCommand = (line: string, completion: Promise<unknown>) => entry.addRow([line], completion);
     return entry.completeWith(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
-  /** Runs `work` with a wrapper around the engine's node calls, which records each call in the command history. */
+  /**
+   * Runs `work` with a wrapper around the engine's node calls, which records each call in the command history.
+   * @param target the node, or null for all nodes
+   */
   async #runNodeAction(
     lab: string,
-    title: string,
+    verb: NodeAction,
+    target: string | null,
     work: (deps: NodeActionDependencies) => Promise<void>,
   ): Promise<void> {
     const { engine, labs } = this.deps;
     const resources = await labs.requireResources(lab);
     const { traits, nodes, snapshots } = await engine.getForLab(lab);
-    const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
+    const title = `${nodeVerbs[verb]} ${target ?? 'all nodes'}`;
+    const act = { verb, nodes: target === null ? resources.nodes.map(({ node }) => node) : [target] };
+    const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry), act);
     /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
     const recordCall = (action: NodeAction, id: string, completion: Promise<void>, network = '', address = '') => {
       const name = resources.nodes.find((node) => node.id === id)?.name ?? id;
@@ -178,4 +196,11 @@ export class DirectChanges {
       }),
     );
   }
+}
+
+function classifyLinkChange(links: readonly LinkInput[]): HistoryAct['verb'] {
+  if (links.some(({ loss }) => loss === 100)) return 'partition';
+  return links.some(({ delayMs, loss, rateKbit }) => delayMs + loss > 0 || rateKbit !== undefined)
+    ? 'degrade'
+    : 'other';
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { toWireError } from '../../../../shared/errors.ts';
-import type { HistoryEntry, HistoryRow, PowerChange } from '../../../../shared/model/history.ts';
+import type { HistoryAct, HistoryEntry, HistoryRow, PowerChange } from '../../../../shared/model/history.ts';
 
 /**
  * Builds the command history entry of a direct change (one that has no plan). The entry is stored only once it has its
@@ -12,6 +12,7 @@ export class DirectEntry {
   constructor(
     title: string,
     private readonly store: (entry: HistoryEntry) => void,
+    act?: HistoryAct,
   ) {
     const id = `action-${randomUUID().slice(0, 8)}`;
     this.#entry = {
@@ -23,6 +24,7 @@ export class DirectEntry {
       endedAt: null,
       rows: [],
       powerChanges: [],
+      ...(act && { act }),
     };
   }
 

@@ -80,6 +80,8 @@ it('has the deploy, kills, starts and actions, and only the commands that ran', 
   toy.answer = () => ({ exitCode: 1 });
   await toy.action({ action: 'set', settings: { value: 'y' } });
   const [deploy, ...later] = await entries();
+  expect(later.map(({ act }) => act?.verb)).toEqual(['kill', 'start', 'cut', 'other']);
+  expect(later[0]?.act?.nodes).toEqual(['node-1']);
   expect([deploy?.title, deploy?.state, linesOf(deploy)?.at(-1)]).toEqual(['Deploy a', 'done', 'form']);
   expect(later.map((one) => [one.title, one.state, linesOf(one)])).toEqual([
     ['Kill node-1', 'done', ['docker kill a-node-1']],

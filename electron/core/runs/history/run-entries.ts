@@ -1,4 +1,10 @@
-import type { HistoryEntry, HistoryRow, HistoryState, PowerChange } from '../../../../shared/model/history.ts';
+import type {
+  HistoryAct,
+  HistoryEntry,
+  HistoryRow,
+  HistoryState,
+  PowerChange,
+} from '../../../../shared/model/history.ts';
 import {
   toPublicRunKind,
   type CommandView,
@@ -60,9 +66,20 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
     const failedRepairField =
       hasFailed && run.equivalentRemedy !== undefined ? { failedRepair: getRemedyKey(run.equivalentRemedy) } : {};
     const powerChanges = listPowerChanges(run);
-    history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...failedRepairField, powerChanges });
+    const act = findAct(run);
+    history.store(view.lab, {
+      ...toHistoryEntry(view, singleRowStepIds),
+      ...failedRepairField,
+      ...(act && { act }),
+      powerChanges,
+    });
     if (view.state === 'undone') history.removeIfLabGone(view.lab, isLabGone);
   });
+}
+
+function findAct({ act, equivalentRemedy: remedy }: LiveRun): HistoryAct | undefined {
+  if (remedy === undefined) return act;
+  return { verb: 'other', nodes: 'node' in remedy && remedy.node !== undefined ? [remedy.node] : [] };
 }
 
 const listPowerChanges = ({ record }: LiveRun): PowerChange[] =>

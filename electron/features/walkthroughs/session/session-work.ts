@@ -26,6 +26,10 @@ export class SessionWork {
     return this.#failure?.error ?? null;
   }
 
+  get hasDeployFailed(): boolean {
+    return this.#failure?.kind === 'deploy';
+  }
+
   /**
    * Runs an operation.
    * @param operation its signal is aborted by {@link stop}
@@ -37,6 +41,8 @@ export class SessionWork {
       this.#current = { kind, message, runId: runId ?? null, ...(terminal === undefined ? {} : { terminal }) };
       this.onChange();
     };
+    // After a failed deploy, a jump deploys the lab again.
+    const failureKind = this.hasDeployFailed ? 'deploy' : kind;
     this.#failure = null;
     this.#stopController = new AbortController();
     reportProgress('');
@@ -44,7 +50,7 @@ export class SessionWork {
       await operation(reportProgress, this.#stopController.signal);
     } catch (thrown) {
       const error = toWireError(thrown);
-      if (error.code !== 'cancelled') this.#failure = { error, kind };
+      if (error.code !== 'cancelled') this.#failure = { error, kind: failureKind };
       throw thrown;
     } finally {
       this.#current = null;

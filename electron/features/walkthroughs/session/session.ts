@@ -153,6 +153,7 @@ export class WalkthroughSession {
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: findNextInCourse(name) } : null,
       work: this.#operations.current,
       error: this.#operations.error,
+      ...(this.#operations.hasDeployFailed && { hasDeployFailed: true }),
       problems: this.#problems,
     };
   }

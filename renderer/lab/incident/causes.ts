@@ -1,0 +1,124 @@
+import { isDuringAct, isTrialKind, type AttributedFault, type UserAct } from '../../../shared/incident/acts.ts';
+import { compareByTime, findTwoSides } from '../../../shared/incident/faults.ts';
+import { formatNodesOrZones, listWholeZones } from '../../../shared/incident/node-names.ts';
+import { changeSettleMs } from '../../../shared/incident/onset.ts';
+import { formatLeadingRoles } from '../../../shared/incident/takeovers.ts';
+import { findFencer } from '../../../shared/model/fencing.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import { formatNodeList } from '../../../shared/text/link-summary.ts';
+import { buildRecorderMarks, eventBurstMs } from '../recorder/marks.ts';
+import { labWords } from '../words.ts';
+import { findLeaderAt } from './leadership.ts';
+import type { StoryInput } from './story-input.ts';
+
+const words = labWords.incident;
+
+/** Something that was done to the lab during an incident: a fault, or a step such as a repair or a promotion. */
+export interface Cause {
+  readonly text: string;
+  /** Further sentences, e.g. the roles that a killed node had. */
+  readonly details: readonly string[];
+  readonly at: Millis | null;
+  /** From when the cluster can have reacted to it, which is a little before it was observed. */
+  readonly actsFrom: Millis;
+  readonly isByUser: boolean;
+  /** Set for a fault that still lasts. */
+  readonly fault?: AttributedFault;
+}
+
+/** The number of causes that are shown besides the current faults. The flight recorder has all of them. */
+const maxOtherCauses = 3;
+
+const returnActions = ['start', 'unpause', 'restore', 'destroy'];
+const nodeActions = ['kill', 'stop', 'die', 'pause', 'cut', 'fenced', ...returnActions];
+
+/** Lists the current faults, and what else was done to the lab since a time, oldest first. */
+export function listCauses(input: StoryInput, since: Millis): readonly Cause[] {
+  const others = [...listOtherActs(input, since), ...listOtherEvents(input, since)].toSorted(compareByTime);
+  const faults = input.faults.map((fault) => describeFault(fault, input));
+  return [...others.slice(-maxOtherCauses), ...faults].toSorted(compareByTime);
+}
+
+function describeFault(fault: AttributedFault, input: StoryInput): Cause {
+  const { lab } = input;
+  const { act, at, kind, eventText, stateText } = fault;
+  const isByUser = act !== undefined && !isTrialKind(act.verb);
+  const actsFrom = isByUser ? act.at : (at ?? Infinity) - eventBurstMs;
+  const [side, otherSide] = (fault.warnings[0]?.code === 'link/cut' ? findTwoSides(lab) : null) ?? [];
+  const nodes = side ?? fault.nodes;
+  const name = (names: readonly string[]) => formatNodesOrZones(names, lab.nodes);
+  const details = [
+    ...(listWholeZones(nodes, lab.nodes).length > 0 ? [words.zoneMembers(formatNodeList(nodes))] : []),
+    ...(at === null ? [] : describeFormerRoles(nodes, actsFrom, input)),
+  ];
+  const cause = { fault, at, actsFrom, isByUser, details };
+  if (act === undefined) return { ...cause, text: eventText };
+  if (isTrialKind(act.verb)) return { ...cause, text: words.inTrial(eventText, act.verb) };
+  if (otherSide !== undefined) return { ...cause, text: words.youCutOff(name(nodes), name(otherSide)) };
+  const isInTitle = input.faults.length === 1 && eventText === stateText;
+  return {
+    ...cause,
+    text: describeAct(act, name(nodes)),
+    details: kind === 'links' && !isInTitle ? [`${eventText}.`] : details,
+  };
+}
+
+function describeAct({ verb, title }: UserAct, nodeNames: string): string {
+  return verb === 'other' || isTrialKind(verb) ? words.youRan(title) : `${words.acts[verb]} ${nodeNames}`.trim();
+}
+
+/** Says what each of these nodes led at a time. */
+function describeFormerRoles(nodes: readonly string[], time: Millis, { lab, events }: StoryInput): readonly string[] {
+  const leaders = lab.databases.map((database) => findLeaderAt(database, events, time));
+  return nodes.flatMap((node) => {
+    const led = lab.databases.filter((_, index) => leaders[index] === node);
+    return led.length === 0
+      ? []
+      : [words.formerRole(nodes.length === 1 ? null : node, formatLeadingRoles(led, lab.databases))];
+  });
+}
+
+/** Lists the acts that no current fault stands for. The same action on several nodes in a row is one act. */
+function listOtherActs({ lab, faults, acts }: StoryInput, since: Millis): readonly Cause[] {
+  const isPartOfFault = (act: UserAct) =>
+    faults.some(
+      ({ act: first, nodes }) =>
+        first === act ||
+        (first?.verb === act.verb && act.at >= first.at && act.nodes.some((node) => nodes.includes(node))),
+    );
+  const merged: UserAct[] = [];
+  for (const act of acts.filter((one) => one.endedAt >= since && !isPartOfFault(one))) {
+    const last = merged.at(-1);
+    if (last?.verb !== act.verb || act.verb === 'other' || !isDuringAct(last, act.at)) merged.push(act);
+    else merged.splice(-1, 1, { ...last, nodes: [...new Set([...last.nodes, ...act.nodes])], endedAt: act.endedAt });
+  }
+  return merged.map((act) => ({
+    text: describeAct(act, formatNodesOrZones(act.nodes, lab.nodes)),
+    details: act.verb === 'partition' || act.verb === 'degrade' ? [act.title] : [],
+    at: act.at,
+    actsFrom: act.at,
+    isByUser: true,
+  }));
+}
+
+/** Lists the events of nodes and links that belong to neither an act nor a current fault. */
+function listOtherEvents({ lab, faults, acts, events }: StoryInput, since: Millis): readonly Cause[] {
+  const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
+  const faultyNodes = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
+  const lastReturnByNode = new Map(
+    nodeEvents.flatMap(({ action, actor_name }, index) =>
+      returnActions.includes(action) ? [[actor_name, index]] : [],
+    ),
+  );
+  const isCurrent = (node: string, index: number) =>
+    (faultyNodes.includes(node) || findFencer(lab, node) !== undefined) && index > (lastReturnByNode.get(node) ?? -1);
+  // While links are faulty, their further changes are mostly those of nodes that stop or start.
+  const linkFault = faults.find(({ kind }) => kind === 'links');
+  const linksEndAt = linkFault === undefined ? Infinity : (linkFault.at ?? 0) - changeSettleMs;
+  return [
+    ...buildRecorderMarks(nodeEvents.filter(({ actor_name }, index) => !isCurrent(actor_name, index))),
+    ...buildRecorderMarks(events.filter(({ type }) => type === 'link')).filter(({ at }) => at < linksEndAt),
+  ]
+    .filter(({ at }) => at >= since && !acts.some((act) => isDuringAct(act, at)))
+    .map(({ label, at }) => ({ text: label, details: [], at, actsFrom: at, isByUser: false }));
+}

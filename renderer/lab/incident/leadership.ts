@@ -1,0 +1,39 @@
+import { getEventTime } from '../../../shared/incident/onset.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+
+/** A report of who leads a database. */
+export interface LeadershipReport {
+  readonly database: DatabaseView;
+  readonly at: Millis;
+  /** Null if nobody leads, and undefined if it is not known from now on. */
+  readonly leader: string | null | undefined;
+  /** The last node that led before. Undefined in the first report of a recording, which is therefore no change. */
+  readonly previous: string | undefined;
+}
+
+/** Lists who has led a database, oldest first. */
+export function listLeadership(database: DatabaseView, events: readonly LabEvent[]): readonly LeadershipReport[] {
+  const reports: LeadershipReport[] = [];
+  let previous: string | undefined;
+  for (const event of events) {
+    const { type, action, actor_id, attributes } = event;
+    if (type === 'recorder') {
+      previous = undefined;
+      reports.push({ database, at: getEventTime(event), leader: undefined, previous });
+    } else if (actor_id === database.id && ['leader', 'active', 'no-leader', 'none-active'].includes(action)) {
+      const leader = attributes['node'] ?? null;
+      reports.push({ database, at: getEventTime(event), leader, previous });
+      previous = leader ?? previous;
+    }
+  }
+  return reports;
+}
+
+/** Returns who led a database at a time: null if nobody did, and undefined if that was not observed. */
+export const findLeaderAt = (
+  database: DatabaseView,
+  events: readonly LabEvent[],
+  time: Millis,
+): LeadershipReport['leader'] => listLeadership(database, events).findLast(({ at }) => at <= time)?.leader;

@@ -1,0 +1,161 @@
+import { changeSettleMs, getEventTime } from '../../../shared/incident/onset.ts';
+import { formatLeadingRoles, getLeadingRole } from '../../../shared/incident/takeovers.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import { findFencer } from '../../../shared/model/fencing.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import { labWords } from '../words.ts';
+import { listLeadership, type LeadershipReport } from './leadership.ts';
+import type { StoryInput } from './story-input.ts';
+
+const words = labWords.incident.reactions;
+
+/** The kinds of reaction. If the card has no room for all, it leaves out the last kinds first. */
+export const reactionKinds = ['writes', 'takeover', 'fencing', 'move', 'loss', 'detail'] as const;
+
+/** Something that the cluster or its client was observed to do during an incident. */
+export interface Reaction {
+  readonly kind: (typeof reactionKinds)[number];
+  readonly text: string;
+  readonly at: Millis;
+  readonly icon: 'leader' | 'active' | 'ok' | 'danger' | 'dot';
+  /** For a takeover: that of its slowest database. */
+  readonly takeover?: LeadershipReport;
+}
+
+/** The same change in several databases within this time is one reaction. */
+const simultaneousMs = 1000;
+
+/** Lists the reactions since a time, oldest first. */
+export function listReactions(input: StoryInput, since: Millis): readonly Reaction[] {
+  const details = input.events
+    .filter((event) => getEventTime(event) >= since)
+    .flatMap((event) => describeEvent(event, input) ?? [])
+    // A server that keeps crashing would fill the card.
+    .filter(({ text }, index, all) => all.findIndex((one) => one.text === text) === index);
+  return [
+    ...listWriteChanges(input, since),
+    ...listFencings(input),
+    ...listLeaderChanges(input, since),
+    ...listMoves(input),
+    ...details,
+  ]
+    .filter(({ at }) => at >= since)
+    .toSorted((a, b) => a.at - b.at);
+}
+
+function listWriteChanges({ writePause }: StoryInput, since: Millis): readonly Reaction[] {
+  if (writePause === null || (writePause.to ?? Infinity) <= since) return [];
+  const { from, to } = writePause;
+  // A pause counts from the last acknowledged write, which was just before the fault.
+  const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger' };
+  return to === null ? [stop] : [stop, { kind: 'writes', text: words.writesResumed, at: to, icon: 'ok' }];
+}
+
+function listFencings({ lab, faults }: StoryInput): readonly Reaction[] {
+  return lab.nodes.flatMap(({ name, since }) => {
+    const fencer = findFencer(lab, name);
+    const isToldAsFault = faults.some(({ nodes, act }) => nodes.includes(name) && act?.verb !== 'cut');
+    if (fencer === undefined || since === null || isToldAsFault) return [];
+    return [{ kind: 'fencing', text: words.fenced(fencer, name), at: since, icon: 'dot' }];
+  });
+}
+
+function listLeaderChanges(input: StoryInput, since: Millis): readonly Reaction[] {
+  const {
+    lab: { databases },
+    events,
+  } = input;
+  const changes = databases
+    .flatMap((database) => listLeadership(database, events))
+    .filter(({ at, previous }) => at >= since && previous !== undefined)
+    .map((change) => dateByFirstWrite(change, input))
+    .toSorted((a, b) => a.at - b.at);
+  const groups: [LeadershipReport, ...LeadershipReport[]][] = [];
+  for (const change of changes) {
+    const group = groups.find(
+      ([{ leader, at, database }]) =>
+        leader === change.leader &&
+        change.at - at < simultaneousMs &&
+        getLeadingRole(database) === getLeadingRole(change.database),
+    );
+    if (group === undefined) groups.push([change]);
+    else group.push(change);
+  }
+  return groups.map((group): Reaction => {
+    const [first] = group;
+    const changed = databases.filter((one) => group.some(({ database }) => database === one));
+    if (first.leader == null) {
+      const text = words.lostLeader(
+        changed.map(({ short }) => short),
+        getLeadingRole(first.database),
+      );
+      return { kind: 'loss', text, at: first.at, icon: 'dot' };
+    }
+    const takeover = group.at(-1) ?? first;
+    const isSameLeader = group.every(({ leader, previous }) => leader === previous);
+    const text = words.became(first.leader, formatLeadingRoles(changed, databases), isSameLeader);
+    return {
+      kind: 'takeover',
+      text,
+      at: takeover.at,
+      icon: hasElections(first.database) ? 'leader' : 'active',
+      takeover,
+    };
+  });
+}
+
+/** A client can notice a new leader before the next poll does. The takeover was then just before its first write. */
+function dateByFirstWrite(change: LeadershipReport, { writePause, writtenDatabase }: StoryInput): LeadershipReport {
+  const resumedAt = writePause?.to ?? Infinity;
+  const wasPolledLate = change.at >= resumedAt && change.at - resumedAt < changeSettleMs;
+  return wasPolledLate && change.leader !== null && change.database.id === writtenDatabase
+    ? { ...change, at: resumedAt - 1 }
+    : change;
+}
+
+/** Describes any other event that is a reaction. Returns null for the rest. */
+function describeEvent(event: LabEvent, { lab, faults }: StoryInput): Reaction | null {
+  const { type, action, actor_id: id, actor_name: name } = event;
+  const { node = '', is = '' } = event.attributes;
+  const build = (kind: Reaction['kind'], text: string): Reaction => ({
+    kind,
+    text,
+    at: getEventTime(event),
+    icon: 'dot',
+  });
+  if (type === 'member' && action === 'status') return build('detail', words.memberStatus(name, is));
+  if (type === 'member' && action === 'role' && is !== '' && !isLeading(name, lab))
+    return build('detail', words.memberRole(name, is));
+  const database = type === 'database' ? lab.databases.find((one) => one.id === id) : undefined;
+  if (database === undefined) return null;
+  if (action === 'no-quorum') return build('loss', words.lostQuorum(database.short));
+  const isFaulty = faults.some(({ nodes }) => nodes.includes(node));
+  return action === 'server' && is === 'stopped' && !isFaulty
+    ? build('loss', words.serverStopped(database.short, node))
+    : null;
+}
+
+/** The new role of a leader is already told as a takeover. */
+const isLeading = (name: string, { databases }: StoryInput['lab']) =>
+  databases.some(({ replicas }) => replicas.some(({ node, leads }) => node === name && leads === true));
+
+/** Lists the moves of virtual addresses and gateways. The first report of a recording only says where each one is. */
+function listMoves({ events }: StoryInput): readonly Reaction[] {
+  const holderByEntity = new Map<string, string>();
+  return events.flatMap((event): readonly Reaction[] => {
+    const {
+      type,
+      action,
+      actor_name: name,
+      attributes: { is: holder = '' },
+    } = event;
+    if (type === 'recorder') holderByEntity.clear();
+    if (type !== 'entity' || action !== 'on' || holder === '' || !/^(address|gateway) /.test(name)) return [];
+    const previous = holderByEntity.get(name) ?? holder;
+    holderByEntity.set(name, holder);
+    return previous === holder
+      ? []
+      : [{ kind: 'move', text: words.moved(name, holder), at: getEventTime(event), icon: 'dot' }];
+  });
+}

@@ -1,0 +1,17 @@
+import type { AttributedFault, UserAct } from '../../../shared/incident/acts.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { WritePause } from '../../../shared/model/writing.ts';
+
+/** The observations from which the incident card's timeline is built. */
+export interface StoryInput {
+  readonly lab: Pick<LabView, 'nodes' | 'networks' | 'databases' | 'at'>;
+  readonly faults: readonly AttributedFault[];
+  readonly acts: readonly UserAct[];
+  /** Oldest first, up to the displayed moment. */
+  readonly events: readonly LabEvent[];
+  /** The id of the database that clients write to, if the recipe names one. */
+  readonly writtenDatabase: string | undefined;
+  /** The last outage that Keep writing has measured, or null. */
+  readonly writePause: WritePause | null;
+}

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { buildViewWithLinkFaults, partitionFaults } from '../../test/fakes/shared/linked.ts';
+import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import type { LabView } from '../model/lab.ts';
+import { IncidentTracker } from './incident-tracker.ts';
+
+function track(...views: LabView[]) {
+  const tracker = new IncidentTracker();
+  views.forEach((view, index) => tracker.observe(view, index * 1000));
+  return tracker.incident;
+}
+
+/** A lab with node-1 and node-2 in the zone east, and with some nodes killed. */
+function withKilled(numbers: readonly number[], database = cluster(['up', 'up', 'up'])): LabView {
+  const view = buildViewWithLinkFaults([database], []);
+  const nodes = view.nodes.map((node, index) => ({
+    ...node,
+    zone: index < 2 ? 'east' : 'west',
+    ...(numbers.includes(index + 1) && ({ state: 'stopped', ended: 'killed', since: index } as const)),
+  }));
+  return { ...view, nodes };
+}
+
+it('records a zone once, although its nodes go down and come back one by one', () => {
+  expect(track(withKilled([1]), withKilled([1, 2]), withKilled([2]))?.faults).toMatchObject([
+    { happened: 'east was killed' },
+  ]);
+});
+
+it('records a promotion as a reaction', () => {
+  const incident = track(
+    withKilled([], activeBackup(['active', 'backup'])),
+    withKilled([1], activeBackup(['dead', 'active'])),
+  );
+  expect(incident?.reactions).toEqual([{ happened: 'node-2 became the active server', at: 1000 }]);
+});
+
+it('records that the side without the leader could not write', () => {
+  const view = buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], partitionFaults([1, 2], [3]));
+  expect(track(view)).toMatchObject({ writes: 'some', hadSideWithoutWrites: true });
+});
