@@ -92,6 +92,7 @@
     width: 480px;
   }
   .limit {
+    display: inline-block;
     color: var(--warn);
   }
   .verdict.warn {
