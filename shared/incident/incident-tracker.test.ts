@@ -39,3 +39,14 @@ it('records that the side without the leader could not write', () => {
   const view = buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], partitionFaults([1, 2], [3]));
   expect(track(view)).toMatchObject({ writes: 'some', hadSideWithoutWrites: true });
 });
+
+it('no longer counts an exit as a fault once it turns out to be a fencing', () => {
+  const fencing = { favouredNode: null, fencedNodes: [{ node: 'node-3', by: 'node-1' }], awaitedNodes: [] };
+  const cut = buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], partitionFaults([1, 2], [3]));
+  const exited = { ...cut, nodes: withKilled([3]).nodes };
+  const fenced = { ...exited, databases: cut.databases.map((database) => ({ ...database, fencing })) };
+  expect(track(cut, exited, fenced)).toMatchObject({
+    faults: [{ kind: 'links' }],
+    reactions: [{ happened: 'node-1 fenced node-3' }],
+  });
+});

@@ -8,7 +8,7 @@ import { getVerdictSeverity, computeVerdict } from '../verdict/verdict.ts';
 import type { Verdict } from '../verdict/verdict-types.ts';
 import { changeSettleMs } from './onset.ts';
 import { analyseFaults, isAftermath, type IncidentFault } from './faults.ts';
-import { mergeFaults } from './recorded-faults.ts';
+import { dropFencedExits, mergeFaults } from './recorded-faults.ts';
 import { TakeoverWatch } from './takeovers.ts';
 import { findWorstWriteEffect, getWriteEffect, listNodesCutFromLeader } from './write-effect.ts';
 import { isChangedByOtherProcess } from '../verdict/other-process.ts';
@@ -127,7 +127,7 @@ export class IncidentTracker {
       : mergeFaults(incident.faults, continuesPrevious ? newFaults : faults, explainedWarnings, now);
     this.#incident = {
       ...incident,
-      faults: recordedFaults.slice(0, maxEntries),
+      faults: dropFencedExits(recordedFaults, view).slice(0, maxEntries),
       headlines: addHeadline(incident.headlines, verdict).slice(0, maxEntries),
       reactions: [...(incident.reactions ?? []), ...reactions].slice(0, maxEntries),
       ...assessWrites(incident, view),

@@ -1,4 +1,6 @@
+import { findFencer } from '../model/fencing.ts';
 import type { StoredIncident } from '../model/incident.ts';
+import type { LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import { isAftermath, type IncidentFault } from './faults.ts';
@@ -55,4 +57,13 @@ export function mergeFaults(
       };
   }
   return recorded;
+}
+
+/** Removes the exits that have turned out to be fencings after an earlier fault. The engine reports an exit first. */
+export function dropFencedExits(recorded: RecordedFaults, lab: Pick<LabView, 'nodes' | 'databases'>): RecordedFaults {
+  const fencedNodes = lab.nodes.filter(({ name }) => findFencer(lab, name) !== undefined);
+  return recorded.filter(
+    ({ nodes = [], at }, index) =>
+      index === 0 || !fencedNodes.some(({ name, since }) => since === at && nodes.includes(name)),
+  );
 }
