@@ -64,7 +64,7 @@ const stoppedByManager: CauseRule = (warning, lab) => {
   const isManaged = lab.databases.some(
     ({ id, promotedBy }) => promotedBy !== undefined && (warning.database ?? id) === id,
   );
-  if (!isManaged || (warning.code !== 'replica/stopped' && warning.code !== 'database/no-active')) return null;
+  if (!isManaged || !['replica/stopped', 'status/stopped', 'database/no-active'].includes(warning.code)) return null;
   const clusters = lab.databases.filter((one) => hasElections(one) && one.withoutQuorum === undefined);
   return (cause) =>
     clusters.some((cluster) => {
