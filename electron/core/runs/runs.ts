@@ -297,7 +297,14 @@ export class Runs extends LiveRuns {
     } as const;
     const preparePlan: PreparePlan = async (_planner, deps) => {
       const planSteps = () => buildDiskFaultSteps(deps, lab, input);
-      return { ...runIdentity, steps: await planSteps(), replan: planSteps, closeTerminals: () => 0 };
+      const verb = input.fault.is === 'bad' ? 'disk' : input.fault.is;
+      return {
+        ...runIdentity,
+        act: { verb, nodes: [...input.nodes] },
+        steps: await planSteps(),
+        replan: planSteps,
+        closeTerminals: () => 0,
+      };
     };
     return { runId: await this.beginChange(runIdentity, preparePlan) };
   }
