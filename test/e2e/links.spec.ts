@@ -33,7 +33,7 @@ test('isolating the leader shows the sides and a new leader, and stays in the re
   expect(await faults()).toEqual([]);
   const box = await lab.recorder.getByTitle(/^Links: Partition/).boundingBox();
   await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + 4);
-  await expect(lab.incident).toContainText('is cut off from');
+  await expect(lab.incident).toContainText(`You cut ${leader} off from`);
 });
 
 test('a delay between two selected nodes is drawn, and ends by itself', async ({ page }) => {
