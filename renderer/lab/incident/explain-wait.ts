@@ -13,9 +13,9 @@ const earliestShare = 0.6;
  */
 export function explainWait(database: DatabaseView, waitMs: number): string | null {
   const { short, traits, promotedBy } = database;
-  const timerMs = database.electionTimer;
+  const timerMs = database.electionTimer ?? database.failureTimeoutMs ?? null;
   if (timerMs === null || waitMs < earliestShare * timerMs) return null;
-  const timer = words.timerOf(words.defaultTimerName, promotedBy ?? short);
+  const timer = words.timerOf(traits.forecast?.timeoutName ?? words.defaultTimerName, promotedBy ?? short);
   const longestWaitMs = timerMs + (traits.electionSpread ?? timerMs) + changeSettleMs;
   return (waitMs <= longestWaitMs ? words.waitedForTimer : words.longerThanTimer)(timer, timerMs);
 }
