@@ -41,7 +41,7 @@
   isSelected={lab.selectedDatabaseId === databaseId && lab.selectedNodes.includes(node)}
   tabindex={-1}
   title={role.tooltip}
-  aria-label={role.accessibleName}
+  aria-label={role.accessibleName.replace(role.roleName, roleText)}
   {onclick}
 >
   {#snippet icon()}<Glyph kind={getRoleGlyph(role)} size={22} disagreesAboutLeader={role.tone === 'warn'} />{/snippet}

@@ -16,6 +16,7 @@ export const replicationWords = {
     lag: (amount: string) => `${amount} behind`,
     entriesBehind: (count: number, isUpperBound: boolean) =>
       `${isUpperBound ? '≤ ' : ''}${count} ${plural(count, 'entry', 'entries')} behind`,
+    otherNodes: 'the other nodes',
     linkDown: 'link down',
     withoutCopy: (role: string) => `${role}, no copy`,
     notReplicating: 'not replicating',

@@ -24,7 +24,7 @@
         class={['link nopan', link.state, { odd: link.isDegraded }]}
         style="{formatRectStyle(label)};text-align:{label.align}"
         title={link.accessibleName}
-        aria-label={link.accessibleName}
+        aria-label={link.accessibleName.replace(link.labelTitle, label.title)}
         aria-pressed={isArrowSelected(lab, arrow)}
         tabindex={tabStop === arrow ? 0 : -1}
         onkeydown={handleRovingKey}

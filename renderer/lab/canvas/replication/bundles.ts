@@ -39,6 +39,6 @@ function countLinks(first: DrawnLink, links: readonly DrawnLink[], { group }: No
     labelTitle,
     shortTitle: labelTitle,
     detail,
-    accessibleName: words.accessibleName(first.from, group === null ? labelTitle : `${labelTitle} in ${group}`, detail),
+    accessibleName: words.accessibleName(first.from, group ?? words.otherNodes, `${labelTitle}, ${detail}`),
   };
 }
