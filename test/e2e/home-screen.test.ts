@@ -70,7 +70,7 @@ test('without labs, the first walkthrough takes their place, and the others are 
   ).toBeVisible();
   const starts = page.getByRole('dialog').getByRole('button', { name: /^Start: / });
   await page.getByRole('button', { name: /^etcd and Valkey/ }).click();
-  await expect(starts).toHaveCount(2);
+  await expect(starts).toHaveCount(3);
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'All walkthroughs…' }).click();
   await expect(starts).toHaveCount(courseCards.length);
