@@ -28,7 +28,7 @@ export interface AttributedFault extends IncidentFault {
   readonly act?: UserAct;
 }
 
-/** For this long after a wipe, any fault of its node is put down to it. */
+/** For this long after a wipe, a server that has not come back is put down to it. */
 const wipeAftermathMs = 120_000;
 
 /** Whether an act's verb is that of a trial. */
@@ -125,12 +125,13 @@ function findDiskAct(
   const act = ownActs.findLast(({ verb }) => verb === 'wipe' || verb === 'other');
   if (act?.verb !== 'wipe') return undefined;
   const aftermathEnd = act.endedAt + wipeAftermathMs;
+  const listServerEvents = (since: Millis) =>
+    events
+      .filter((event) => event.attributes['node'] === node && getEventTime(event) > since)
+      .map(({ attributes }) => attributes);
   // Some products rebuild a wiped replica by themselves. A later fault then has another cause.
-  const hasWorkedSince = events.some(
-    (event) =>
-      event.attributes['node'] === node &&
-      event.attributes['was'] === 'responding' &&
-      getEventTime(event) > aftermathEnd,
-  );
-  return now <= aftermathEnd || (warnings.some(suggestsLostData) && !hasWorkedSince) ? act : undefined;
+  const isCause = warnings.some(suggestsLostData)
+    ? !listServerEvents(aftermathEnd).some(({ was }) => was === 'responding')
+    : now <= aftermathEnd && !listServerEvents(act.at).some(({ is }) => is === 'responding');
+  return isCause ? act : undefined;
 }

@@ -1,7 +1,7 @@
 import { buildLinkOverview, summariseLinkOverview } from '../links/overview.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
-import { findFencer } from '../model/fencing.ts';
+import { findFencer, findFencing } from '../model/fencing.ts';
 import type { LabView } from '../model/lab.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
@@ -82,6 +82,9 @@ const maxUngroupedNodes = 3;
 /** The nodes of a zone fail as one if they do so within this time. A clean stop of each can take seconds. */
 const zoneFaultMs = 30_000;
 
+/** The engine reports the exit of a fenced node up to this long before the cluster reports the fencing. */
+const fencingReportMs = 10_000;
+
 /** Orders things by their time, and those without one last. Two of those give NaN, which `|| 0` turns into a tie. */
 export const compareByTime = (a: { readonly at: Millis | null }, b: { readonly at: Millis | null }): number =>
   (a.at ?? Infinity) - (b.at ?? Infinity) || 0;
@@ -111,7 +114,7 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   // During a partition, a fencing is the cluster's reaction to it.
   const isPartitioned = lab.warnings.some(({ code }) => code === 'link/cut');
   const nodeAndLinkFaults = [
-    ...faultsOfNodes.filter(({ fencer }) => !isPartitioned || fencer === undefined),
+    ...faultsOfNodes.filter((fault) => !isPartitioned || !mayBeFencing(fault, lab)),
     ...faultsOfLinks,
   ];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
@@ -216,6 +219,16 @@ function withFencer(fault: IncidentFault, lab: FaultInput): IncidentFault {
     stateText: `${node} is fenced by ${fencer}`,
     eventText: `${node} was fenced by ${fencer}`,
   };
+}
+
+/** Whether a fault is a fencing, or an exit so recent that the cluster may still report it as one. */
+function mayBeFencing({ fencer, nodes }: IncidentFault, lab: FaultInput): boolean {
+  const hasJustExited = ({ name, state, ended, since }: NodeView) =>
+    nodes.includes(name) &&
+    state === 'stopped' &&
+    ended?.startsWith('exit code') === true &&
+    lab.at - (since ?? 0) < fencingReportMs;
+  return fencer !== undefined || (findFencing(lab) !== undefined && lab.nodes.some(hasJustExited));
 }
 
 /** Returns when a node was last cut, or null if the events do not show that. */

@@ -34,3 +34,10 @@ it('advises healing a partition before starting the node that was fenced for it'
   expect(analyseFaults(lab, []).faults).toMatchObject([{ kind: 'links' }]);
   expect(listRepairs(lab, [])).toEqual([{ do: 'heal' }, { do: 'start', nodes: ['node-3'] }]);
 });
+
+it('counts an exit during a partition as a fault only once no fencing has been reported for it', () => {
+  const cut: Warning = { code: 'link/cut', message: 'node-3 is cut off.' };
+  const exit = { state: 'stopped', ended: 'exit code 1', since: 1000 } as const;
+  const lab = withNodes(buildLab('stopped', {}, [cut]), { 'node-3': exit });
+  expect([2000, 60_000].map((at) => analyseFaults({ ...lab, at }, []).faults.length)).toEqual([1, 2]);
+});

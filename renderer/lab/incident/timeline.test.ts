@@ -123,3 +123,9 @@ it('keeps the partition that has led to a split, but nothing from before the lab
     '- Links healed',
   ]);
 });
+
+it('does not blame a recent wipe for a fault after the server has come back', () => {
+  const lab = buildLab([], { warnings: [{ code: 'member/clock', node: 'node-2', message: 'Its clock is off.' }] });
+  const back = database(960, 'server', { node: 'node-2', was: 'stopped', is: 'responding' });
+  expect(tell(lab, [back], [did(950, 'wipe', 'node-2')])).toContain('1 Its clock is off.');
+});
