@@ -27,11 +27,11 @@ test('the keyboard reaches a zone, and kills its nodes after a confirmation', as
   await page.keyboard.press('Enter');
   const question = page.getByRole('dialog', { name: 'Kill zone east?' });
   await expect(question).toHaveAccessibleDescription(/^All three databases lose quorum/);
-  expect(inputs(server, 'node.act')).toEqual([]);
+  expect(inputs(server, 'zone.act')).toEqual([]);
   await question.getByRole('button', { name: 'Kill zone east' }).click();
   await expect
-    .poll(() => inputs(server, 'node.act'))
-    .toEqual(['node-1', 'node-2'].map((node) => ({ lab, node, action: 'kill' })));
+    .poll(() => inputs(server, 'zone.act'))
+    .toEqual([{ lab, zone: 'east', nodes: ['node-1', 'node-2'], action: 'kill' }]);
 });
 
 test('a zone is a side of a partition, with the same letter as on the canvas', async ({ page }) => {

@@ -2,6 +2,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { hasElections, type FaultReactions } from '../../../shared/model/replication.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { listFailoverReadyNodes } from '../../../shared/verdict/activity.ts';
+import { findFailureTimeoutMs } from '../../../shared/verdict/failure-timeout.ts';
 import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { listWipeLosses } from '../../../shared/verdict/wipe-forecast.ts';
 import { labWords } from '../words.ts';
@@ -15,7 +16,7 @@ import {
   type ForecastContext,
 } from './forecast.ts';
 import { getNodeLossOutlook, hasPresentObstacle, listDatabasesLosingLeader } from './outlook.ts';
-import { buildWarningForecast, findFailureTimeoutMs, forecastTakeover, type FaultForecast } from './takeover.ts';
+import { buildWarningForecast, forecastTakeover, type FaultForecast } from './takeover.ts';
 
 const words = labWords.break;
 

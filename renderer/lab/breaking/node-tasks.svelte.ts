@@ -123,26 +123,23 @@ export class NodeTasks {
       });
       if (!(await this.shell.questions.confirm(question))) return;
     }
-    await this.#sendAction([node], action);
+    await this.#followAction([node], this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
   }
 
   /** Kills the given nodes of a zone at the same time, after confirmation. */
   async killZone(zone: NodeGroup): Promise<void> {
     const view = this.lab.liveView;
-    if (view !== null && (await this.shell.questions.confirm(buildZoneKillConfirmation(view, zone))))
-      await this.#sendAction(zone.nodes, 'kill');
+    if (view === null || !(await this.shell.questions.confirm(buildZoneKillConfirmation(view, zone)))) return;
+    const target = { lab: this.lab.name, zone: zone.name, nodes: [...zone.nodes] };
+    await this.#followAction(zone.nodes, this.lab.client.call('zone.act', { ...target, action: 'kill' }));
   }
 
-  async #sendAction(nodes: readonly string[], action: NodeAction): Promise<void> {
+  async #followAction(nodes: readonly string[], action: Promise<unknown>): Promise<void> {
     // Return to the live view, so that the user sees the effect.
     this.lab.pastViews.returnToLive();
-    await Promise.all(
-      nodes.map(async (node) => {
-        this.#busyNodes.add(node);
-        await this.shell.awaitOrShowError(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
-        this.#busyNodes.delete(node);
-      }),
-    );
+    for (const node of nodes) this.#busyNodes.add(node);
+    await this.shell.awaitOrShowError(action);
+    for (const node of nodes) this.#busyNodes.delete(node);
   }
 
   /**

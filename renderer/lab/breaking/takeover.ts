@@ -4,6 +4,7 @@ import { hasElections } from '../../../shared/model/replication.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { listFailoverReadyNodes } from '../../../shared/verdict/activity.ts';
 import { describeCommitPause } from '../../../shared/verdict/commit-forecast.ts';
+import { findFailureTimeoutMs } from '../../../shared/verdict/failure-timeout.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../words.ts';
@@ -32,13 +33,6 @@ export const buildWarningForecast = (text: string, ...sentences: readonly string
 });
 
 const formatSeconds = (ms: number) => String(Math.round(ms / 100) / 10);
-
-/** Returns how long a leader can be silent before it is replaced, or null if that was not observed. */
-export function findFailureTimeoutMs(view: LabView, database: DatabaseView): number | null {
-  // The members of a leaderless manager hold no elections, so their timeout is the one for the primary.
-  const watchers = view.databases.find(({ id, traits }) => traits.leaderless && database.promotionNeeds?.includes(id));
-  return database.electionTimer ?? database.failureTimeoutMs ?? watchers?.failureTimeoutMs ?? null;
-}
 
 /** Forecasts how the other nodes take over, and what they wait for. Durations come from observed timeouts. */
 export function forecastTakeover(view: LabView, { nodes, isCleanShutdown, databases }: SurvivedLoss): FaultForecast {

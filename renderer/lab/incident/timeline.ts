@@ -67,7 +67,7 @@ export function buildIncidentTimeline(observed: StoryInput): IncidentTimeline {
     .toSorted((a, b) => b.afterMs - a.afterMs);
   const explanation =
     slowest?.takeover && slowest.cause?.fault?.act?.verb !== 'stop'
-      ? explainWait(slowest.takeover.database, slowest.afterMs)
+      ? explainWait(input.lab, slowest.takeover.database, slowest.afterMs)
       : null;
   const rows = causes.flatMap((cause) => {
     const reactionRows = reactions
