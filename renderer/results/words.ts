@@ -160,7 +160,7 @@ export const resultWords = {
         unknown: 'unknown',
         refused: 'refused',
         stale: 'stale read',
-        gap: 'no lasting write',
+        gap: 'writes stopped',
       },
     },
   },

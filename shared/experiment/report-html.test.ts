@@ -36,7 +36,7 @@ test('says what was lost, and never calls an unknown result good', () => {
   ]).toEqual([
     '1 of 2 acknowledged writes was lost',
     'Lost: 1 write from node-1, acknowledged at 5.10 s.',
-    'No lasting write for 10.0 s.',
+    'Writes stopped or were lost for 10.0 s.',
     'Stale reads on node-1: 1 of 3, up to 2.5 s old.',
     'At the end, the rows were read on node-2.',
   ]);

@@ -148,7 +148,7 @@ function renderLegend(): string {
     ['unknown', (x) => renderDot('unknown', x, 10)],
     ['refused', (x) => renderDot('refused', x, 10)],
     ['stale read', (x) => renderBox('stale', x - 1, 6, 2, 7)],
-    ['no lasting write', (x) => renderBox('gap', x - 6, 8, 12, 4)],
+    ['writes stopped', (x) => renderBox('gap', x - 6, 8, 12, 4)],
   ];
   const elements = entries.map(([label, renderSymbol], index) => {
     const x = 58 + index * 152;

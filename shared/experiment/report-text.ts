@@ -21,7 +21,7 @@ export function describeExperimentVerdict({ verdict, writes, why }: ExperimentVi
 /**
  * Lists an experiment's findings apart from its verdict, a sentence for each: lost writes, gaps, stale reads, and
  * unacknowledged writes that are present in the database nonetheless. A gap is a period of more than a second without a
- * lasting write, i.e. one that was acknowledged and not lost.
+ * write that was acknowledged and not lost.
  */
 export function listExperimentFindings(view: ExperimentView): readonly string[] {
   const { writes, gaps, clients, readFrom } = view;
@@ -42,7 +42,7 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
     ),
     gaps.length === 0
       ? 'Writes never stopped for more than a second.'
-      : `No lasting write for ${formatExperimentDuration(totalGapMs)}${longestGapText}.`,
+      : `Writes ${view.lost.length > 0 ? 'stopped or were lost' : 'stopped'} for ${formatExperimentDuration(totalGapMs)}${longestGapText}.`,
     ...clients.flatMap(({ node, reads, staleReads, maxAge }) =>
       maxAge === null
         ? []
