@@ -59,11 +59,7 @@
   let isAboutOpen = $state(false);
   let isAddRemoteOpen = $state(false);
   let isKeyListOpen = $state(false);
-  /** The manual page that is open, or null while the manual is closed. */
-  let manualPage = $state<string | null>(null);
-  getDesktopLink()?.onManualRequested(() => (manualPage ??= firstManualPage));
-  /** The heading at which the manual opens, or `''` for the top of the page. */
-  let anchor = $state('');
+  getDesktopLink()?.onManualRequested(() => (shell.manualPage ??= firstManualPage));
   let optionsDialog = $state.raw<OptionsDialogContent | null>(null);
   /** The lab whose script dialog is open, or null. */
   let scriptLab = $state<string | null>(null);
@@ -101,10 +97,7 @@
           openDocuments: showDocuments,
           openImport: () => runOnHome((page) => page.pickFile()),
           openAddRemote: () => (isAddRemoteOpen = true),
-          openManual: (page = firstManualPage, heading = '') => {
-            manualPage = page;
-            anchor = heading;
-          },
+          openManual: (page = firstManualPage, anchor = '') => shell.openManual(page, anchor),
           openShortcuts: () => (isKeyListOpen = true),
           openAbout: () => (isAboutOpen = true),
         },
@@ -196,7 +189,7 @@
     if (shortcut === 'palette') isPaletteOpen = true;
     else if (shortcut === null || event.defaultPrevented || isInsideTerminal(event.target)) return;
     else if (shortcut === 'region') focusNextRegion(document, event.shiftKey);
-    else if (shortcut === 'manual') manualPage ??= firstManualPage;
+    else if (shortcut === 'manual') shell.manualPage ??= firstManualPage;
     // The remaining shortcut opens the list of keys. It is a plain character, so it is ignored where the user types
     // text.
     else if (handlesPlainKeys(event.target)) return;
@@ -224,7 +217,7 @@
     {...labChipText === null ? {} : { chip: labChipText }}
     {...lab === null ? { engine: shell.stores.engine } : {}}
     onFind={() => (isPaletteOpen = true)}
-    onManual={() => (manualPage = firstManualPage)}
+    onManual={() => (shell.manualPage = firstManualPage)}
   />
   <AwayBar />
   {#if route.page === 'lab'}
@@ -272,12 +265,12 @@
     }}
   />
 {/if}
-{#if manualPage !== null}<Manual
-    bind:pagePath={manualPage}
-    bind:anchor
+{#if shell.manualPage !== null}<Manual
+    bind:pagePath={shell.manualPage}
+    bind:anchor={shell.manualAnchor}
     onShowShortcuts={() => (isKeyListOpen = true)}
     onShowAbout={() => (isAboutOpen = true)}
-    onClose={() => (manualPage = null)}
+    onClose={() => (shell.manualPage = null)}
   />{/if}
 {#if isAboutOpen}<About onClose={() => (isAboutOpen = false)} />{/if}
 {#if isKeyListOpen}<KeyList onClose={() => (isKeyListOpen = false)} />{/if}

@@ -38,6 +38,10 @@ export class Shell {
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();
   isChallengeDialogOpen = $state(false);
+  /** The manual page that is open, or null while the manual is closed. */
+  manualPage = $state<string | null>(null);
+  /** The heading at which the manual opens, or `''` for the top of the page. */
+  manualAnchor = $state('');
 
   /** The runs that this page started, by lab. They are shown even while the backend does not list them. */
   readonly #followedRuns = new SvelteMap<string, FollowedRun>();
@@ -55,6 +59,12 @@ export class Shell {
   /** Whether the backend is connected and its engine is ready. Reactive. */
   get canDeploy(): boolean {
     return this.client.state === 'open' && this.stores.engine?.state === 'ready';
+  }
+
+  /** Opens a page of the manual, e.g. `docs/zones.md`, at a heading. */
+  openManual(page: string, anchor: string): void {
+    this.manualPage = page;
+    this.manualAnchor = anchor;
   }
 
   /** Remembers the run that changes a lab, so that its screen shows the steps immediately. */

@@ -33,6 +33,9 @@ test('zones show their votes, the forecast for their loss, and a better placemen
   await expect(page.locator('.canvas .needed')).toHaveAccessibleName('Zone rack-a');
   await expect(page.locator('.database-bar').getByText('move 1 vote from rack-a to rack-c')).toBeVisible();
   await expectAccessible(page, 'zones');
+  await page.getByRole('button', { name: 'Show how' }).click();
+  await expect(page.getByRole('heading', { name: 'Survive the loss of a zone' })).toBeInViewport();
+  await page.keyboard.press('Escape');
 });
 
 test('a delay between two zones is shown once, and a divided zone on both sides', async ({ page }) => {

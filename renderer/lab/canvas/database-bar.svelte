@@ -1,5 +1,6 @@
 <script lang="ts">
   import { advisePlacement } from '../../../shared/verdict/placement.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -12,6 +13,7 @@
 
   // The bar above the nodes. It chooses the drawn database, and says how that replicates and where its replicas should
   // be. It also lists what has no place in the drawing: addresses on no node, and latencies between distant frames.
+  const shell = getShell();
   const lab = getLab();
   const canvas = getCanvas();
 
@@ -52,7 +54,12 @@
     </p>
   {/each}
   {#if latencies !== ''}<p class="text c-warn" title={latencies}>{latencies}</p>{/if}
-  {#if advice !== undefined}<p class="advice text" title={advice}>{advice}</p>{/if}
+  {#if advice !== undefined}<p class="advice text" title={advice}>{advice}</p>
+    <p class="how">
+      <button onclick={() => shell.openManual('docs/zones.md', 'survive-the-loss-of-a-zone')}>
+        {words.zones.showHow}
+      </button>
+    </p>{/if}
 </div>
 
 <style>
@@ -92,6 +99,18 @@
   .advice {
     margin-left: auto;
     text-align: right;
+  }
+  .how {
+    flex: none;
+  }
+  .how button {
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    font: inherit;
+    text-decoration: underline;
+    cursor: pointer;
   }
   .unassigned {
     display: flex;

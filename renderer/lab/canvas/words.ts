@@ -20,6 +20,7 @@ export const canvasWords = {
       `${database} would keep ${count} of ${formatCountWithNoun(total, 'vote')}, and needs ${needed}.`,
     writesContinue: 'Clients could still write.',
     promotionByHand: 'No replica is promoted automatically.',
+    showHow: 'Show how',
     eachWay: 'each way',
     link: (from: string, to: string, effect: string) => `${from} ↔ ${to}: ${effect}`,
   },

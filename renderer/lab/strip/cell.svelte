@@ -65,6 +65,7 @@
 
 <button
   class="cell {cell.severityColour}"
+  class:drawn={lab.canvasMode === 'cluster' && lab.drawnDatabase?.id === cell.id}
   data-database={cell.id}
   aria-pressed={isSelected}
   title={[`${cell.title} (${cell.traits.label})`, cell.statusText, leaderTextOrReason].join('\n')}
@@ -109,7 +110,11 @@
   .cell:focus-visible {
     outline-offset: -2px;
   }
+  .drawn {
+    box-shadow: inset 0 -2px 0 var(--accent);
+  }
   .cell[aria-pressed='true'] {
+    background: var(--hover);
     box-shadow: inset 0 -3px 0 var(--accent);
   }
   .words {
