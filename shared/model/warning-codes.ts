@@ -43,6 +43,8 @@ export const genericWarnings: WarningCodes = {
   'member/duplicate': 'Several servers or members have the same id, name or address, or a node is listed twice.',
   'member/lists-differ': 'Servers of one cluster have different lists of its members.',
   'member/no-container': 'The cluster counts a member whose container is gone.',
+  'member/other-address':
+    'The cluster lists the server of a node at an address that the lab has not given to that node.',
   'member/other-id': 'The server on a node has another id than the one that the cluster lists for that node.',
   'member/unknown': 'The cluster lists a voter or another member that is no node of the lab.',
   'node/away': 'A member is stopped, paused or disconnected.',

@@ -88,6 +88,17 @@ describe('identities', () => {
     ]);
   });
 
+  it("notes a server that is listed at another address than its node's", () => {
+    const listedAt = (address: string) =>
+      change(healthy, [1, 2, 3], ({ servers }) => ({
+        servers: servers.map((one) => (one.node === 'node-3' ? { ...one, address, node: null } : one)),
+      }));
+    expect(check([listedAt('http://10.9.9.9:2380')])).toEqual([
+      'member/other-address (note): OVN NB lists the server of node-3 at http://10.9.9.9:2380, but that node has 172.28.31.13.',
+    ]);
+    expect(check([listedAt('http://db-3.example:2380')])).toEqual([]);
+  });
+
   it.each([healthy, activeBackup(['active', 'backup', 'backup'])])('names another cluster id ($protocol)', (one) => {
     const database = change(one, [1, 2, 3], ({ node }) => ({ clusterId: node === 'node-3' ? 'bbbb' : 'aaaa' }));
     expect(check([database])).toEqual([

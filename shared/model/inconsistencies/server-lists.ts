@@ -17,6 +17,7 @@ export function checkServerLists(view: LabView, database: DatabaseView): readonl
     ...findUnknownServers(database, servers),
     ...findDuplicateEntries(database, servers),
     ...findChangedIds(database, servers),
+    ...findOtherAddresses(view, database, servers),
     ...findDifferingLists(view, database),
   ];
 }
@@ -132,6 +133,34 @@ function findChangedIds(database: DatabaseView, servers: readonly KnownServer[])
         explainedBy: [node],
       },
     ];
+  });
+}
+
+/**
+ * Finds the servers that are listed with their own id, but at an IPv4 address that the lab has not given to their node.
+ * That is only a note: the user may have added the address by hand, and a server that dials its peers can work anyway.
+ */
+function findOtherAddresses(
+  { nodes }: LabView,
+  database: DatabaseView,
+  servers: readonly KnownServer[],
+): readonly Inconsistency[] {
+  return database.replicas.flatMap(({ node, answers, serverId, foreign }): readonly Inconsistency[] => {
+    const entry = servers.find(({ id }) => id === serverId);
+    const listedHost = /\d+(?:\.\d+){3}/.exec(entry?.address ?? '')?.[0];
+    const ownHosts = nodes.find(({ name }) => name === node)?.addresses.map(({ address }) => address) ?? [];
+    if (entry === undefined || listedHost === undefined || !answers || foreign === true) return [];
+    // A server without peers may be listed at the loopback address.
+    if (servers.length === 1 || ownHosts.length === 0 || ownHosts.includes(listedHost)) return [];
+    const warning = {
+      code: 'member/other-address',
+      message: `${database.short} lists the server of ${node} at ${entry.address}, but that node has ${formatList(ownHosts)}.`,
+      fix: "Unless you have added the listed address to the node, correct the entry with the product's own command.",
+      node,
+      database: database.id,
+      informational: true,
+    } as const;
+    return [{ warning, names: [listedHost, entry.id] }];
   });
 }
 
