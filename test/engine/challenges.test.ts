@@ -65,12 +65,18 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
   expect((await quorateJson<Inspection>('inspect', lab)).verdict.healthy).toBe(true);
 }, 600_000);
 
-test('is not solved by a new node beside the broken one, but by removing that one then', async () => {
+test('is not solved by a new node beside the broken one, nor by a server that would not survive a reboot', async () => {
   const lab = labOf('added');
   await quorateJson('challenge', 'postgres', '--level', 'medium', '--seed', '3', '--name', lab);
   await quorateJson('member', 'add', lab);
   expect((await runChallengeCheck(lab)).exitCode).toBe(1);
   await quorateJson('member', 'remove', lab, 'node-2');
+  await typeLine(`quorate exec ${lab} node-3 -- systemctl disable postgresql`);
+  expect((await runChallengeCheck(lab)).goals.find(({ id }) => id === 'margin')).toMatchObject({
+    isMet: false,
+    seen: 'It works for now, but postgresql.service would not start after a reboot of node-3.',
+  });
+  await typeLine(`quorate exec ${lab} node-3 -- systemctl enable postgresql`);
   expect(await runChallengeCheck(lab)).toMatchObject({ exitCode: 0, ending: { causes: [{ name: 'slot-missing' }] } });
 });
 

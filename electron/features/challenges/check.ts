@@ -9,6 +9,7 @@ import { runScriptedTrial } from '../trials/scripted/run-scripted.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
 import { findClientFailure } from './client-failure.ts';
 import { findTroubleWarnings } from './diagnose.ts';
+import { describeDisabledUnit } from './enabled-units.ts';
 import { toFinding, uncheckedFinding, type Finding } from './finding.ts';
 import type { LossTestRunner } from './loss-tests.ts';
 import type { ChallengeSetUp, LabRedundancy } from './record.ts';
@@ -107,7 +108,8 @@ async function judgeGoals(
     margin: toFinding(
       describeFaultToleranceProblem() ??
         unsteadyProblem ??
-        (await describeWorkaround(challengeRecipe.troubles, lab, setUp)),
+        (await describeWorkaround(challengeRecipe.troubles, lab, setUp)) ??
+        (await describeDisabledUnit(lab, setUp.enabledUnits ?? {})),
     ),
     data,
   };

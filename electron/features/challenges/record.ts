@@ -54,6 +54,8 @@ const setUpSchema = v.object({
   /** The numbers of the writes in `series`. */
   rows: readonlyArrayOf(v.number()),
   before: redundancySchema,
+  /** The units that started with each node before the trouble. Absent in the records of earlier releases. */
+  enabledUnits: v.optional(v.record(v.string(), stringsSchema)),
   /** The troubles, in the order in which they have to be repaired. */
   troubles: readonlyArrayOf(stagedTroubleSchema),
   /** The time until which Quorate waits for the warning of the first trouble. Absent once that wait has ended. */

@@ -11,6 +11,7 @@ import { CanaryClient } from '../trials/scripted/canary-client.ts';
 import type { ChallengeTask } from './choose.ts';
 import { buildSymptomReport, buildInitialHints } from './diagnose.ts';
 import { awaitEffect, createNoEffectError } from './effect.ts';
+import { listEnabledUnits } from './enabled-units.ts';
 import type { ChallengeSetUp, StagedTrouble } from './record.ts';
 import { measureRedundancy } from './redundancy.ts';
 
@@ -41,7 +42,11 @@ export async function stageChallenge(
   const initialRedundancy = measureRedundancy(lab.view);
   const client = new CanaryClient(recipeUnderTest, lab);
   // The simulated user runs the commands and actions that cause the troubles.
-  const [user, rowNumbers] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
+  const [user, rowNumbers, enabledUnits] = await Promise.all([
+    SimulatedUser.create(lab),
+    writeData(client),
+    listEnabledUnits(lab),
+  ]);
   for (const task of tasks) {
     // Maps the roles by which troubles name their nodes, such as `leader`, to the nodes that have them now.
     const roles = new RoleAssignment(lab.view, client.roles);
@@ -54,6 +59,7 @@ export async function stageChallenge(
         series: client.series,
         rows: rowNumbers,
         before: initialRedundancy,
+        enabledUnits,
         troubles: stagedTroubles,
         ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getWarningTimeoutMs(client) }),
       };
