@@ -52,6 +52,8 @@ export interface JoinRequest {
   readonly node: string;
   /** The node's zone, or `noZone`. Only a recipe that `storesZones` has to act on it. */
   readonly zone?: string | undefined;
+  /** In a replacement: the name that the cluster had for the old member, if that was not the name of its node. */
+  readonly memberName?: string | undefined;
 }
 
 /** A request to remove a node from its lab. */

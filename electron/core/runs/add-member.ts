@@ -57,7 +57,7 @@ function isElecting({ databases }: LabView): boolean {
 export async function buildJoinSteps(
   deps: RunsDeps,
   lab: LabWithRecipe,
-  { node, zone = chooseJoinZone(lab, node) }: JoinRequest,
+  { node, zone = chooseJoinZone(lab, node), memberName }: JoinRequest,
 ): Promise<readonly Step[]> {
   const { recipe, ...labState } = lab;
   const { request, resources, view } = labState;
@@ -65,7 +65,8 @@ export async function buildJoinSteps(
   await refuseDuringRecovery(deps, request.name);
   const { image, buildSteps, isInUse } = await chooseImage(deps, lab);
   if (view !== null && formsCluster(lab)) assertNodeCanJoin(view);
-  const plan = withNodeZones(recipe.planAddMember({ ...labState, image, node, zone }), new Map([[node, zone]]));
+  const recipeSteps = recipe.planAddMember({ ...labState, image, node, zone, memberName });
+  const plan = withNodeZones(recipeSteps, new Map([[node, zone]]));
   const steps = isInUse === true ? withBaseOfExistingNodes(plan, resources) : plan;
   refuseIfNeededNodeIsDown(lab, steps, node);
   const changes = steps.filter((step) => !isCheckStep(step));

@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 import { createFolderWithFiles } from '../../../test/fakes/own-recipes.ts';
 import { parseTestRecipeFile, buildRaftStatus, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 import { OpenChanges } from './recovery/open-changes.ts';
@@ -19,6 +20,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
   const lab = new StatusLab(file, size);
   const { engine } = lab;
   const failing = new Set<string>();
+  const memberNames = new Map<string, string>();
   let voters = Array.from({ length: size }, (_, index) => index + 1);
   let running = voters.filter((one) => !killed.includes(one));
   const leader = () => (voters.filter((one) => running.includes(one)).length * 2 > voters.length ? 1 : null);
@@ -40,7 +42,9 @@ async function cluster(size: number, ...killed: readonly number[]) {
   const inspect = async () => {
     running = (await nodes()).filter(({ state }) => state === 'running').map(({ node }) => Number(node.slice(5)));
     await lab.syncObserver();
-    return (await lab.readState(20_000)).view;
+    const { view } = await lab.readState(20_000);
+    const renamedMembers = [...memberNames].map(([node, name]) => ({ node, name }) as MemberView);
+    return { ...view, members: [...view.members, ...renamedMembers] };
   };
   const runs = new Runs({
     engine,
@@ -65,6 +69,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
     lab,
     runs,
     failing,
+    memberNames,
     nodes,
     done,
     replace: (node = 'node-3') => done(runs.replaceMember('a', node, false)),
@@ -181,6 +186,25 @@ describe('recover-quorum', () => {
     expect((await recover(false)).error?.reason).toBe('loses-data');
   });
 });
+
+it.each(['kept', 'undone'])(
+  'passes the name of a replaced member to a join that was %s after a failure',
+  async (how) => {
+    const { lab, runs, failing, done, replace, memberNames } = await cluster(3);
+    const planAddMember = vi.spyOn(lab.recipe, 'planAddMember');
+    memberNames.set('node-3', 'db');
+    failing.add('join');
+    const { id } = await replace();
+    expect(planAddMember.mock.lastCall?.[0].memberName).toBe('db');
+    memberNames.clear();
+    await (how === 'kept' ? runs.keep(id) : runs.undo(id));
+    await runs.waitUntilSettled(id);
+    failing.clear();
+    planAddMember.mockClear();
+    await done(runs.finish('a'));
+    expect(planAddMember.mock.lastCall?.[0].memberName).toBe('db');
+  },
+);
 
 it('keeps the zone of a replaced node, even if `finish` has to create the new one', async () => {
   const { runs, failing, done, nodes, replace } = await cluster(3);

@@ -24,7 +24,7 @@ export const formatReplaceTitle = (lab: string, node: string): string => `Replac
 const parseNodeNumber = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?.[1]);
 
 /**
- * Plans the replacement of a node by an empty node with the same name and zone. The run has three phases:
+ * Plans the replacement of a node by an empty node with the same name, member name and zone. It has three phases:
  * 1. Run the checks of the join and build its image, so that nothing is removed if the join would be refused.
  * 2. Remove the old node. Its disk is retained until the new node works.
  * 3. Plan and run the join.
@@ -54,9 +54,11 @@ export async function planReplace(
     throw createNoSuchNodeError(lab, node, resources.nodes);
   refuseAnyCut(lab, resources, 'A node cannot be replaced');
   const remainingWork = isResumingReplacement ? interruptedChange.rest : undefined;
-  const recordedZone = remainingWork?.do === 'replace-member' ? remainingWork.zone : undefined;
-  const zone = recordedZone ?? mapCurrentZones(labState).get(node);
-  if (!needsRemoval) return planJoin(deps, planner, lab, { node, zone }, { hasOldNodeJustLeft: false });
+  const recorded = remainingWork?.do === 'replace-member' ? remainingWork : undefined;
+  const zone = recorded?.zone ?? mapCurrentZones(labState).get(node);
+  const memberName = findCustomMemberName(view, node) ?? recorded?.memberName;
+  const joinRequest = { node, zone, memberName };
+  if (!needsRemoval) return planJoin(deps, planner, lab, joinRequest, { hasOldNodeJustLeft: false });
   // Creating the new node needs the user's approval of the recipe, as a deploy does. So before anything is removed,
   // plan a deploy as if the lab had no nodes, only to check that approval.
   const freshDeploySteps = recipe.planDeploy({ ...labState, ...emptyLab });
@@ -78,16 +80,20 @@ export async function planReplace(
     resumeRecord: {
       title,
       containers: listContainerIds(resources, [node]),
-      rest: { do: 'replace-member', node, old: oldContainerId, zone },
+      rest: { do: 'replace-member', node, old: oldContainerId, zone, memberName },
     },
     getFailureAdvice: () => getReplacementAdvice(deps, lab, node),
     // After the removal, the run continues with the join.
     planNext: () => {
       removalPlan.closeTerminals();
-      return planJoin(deps, planner, lab, { node, zone }, { hasOldNodeJustLeft: true });
+      return planJoin(deps, planner, lab, joinRequest, { hasOldNodeJustLeft: true });
     },
   };
 }
+
+/** Returns the name of the member on a node, if that is not the node's own name. */
+const findCustomMemberName = (view: LabWithRecipe['view'], node: string): string | undefined =>
+  view?.members.find((member) => member.node === node && member.name !== node)?.name;
 
 /**
  * Whether a node's number is at most the lab's requested size or the highest number of its containers, as for `node-2`
@@ -127,13 +133,13 @@ export async function planRestOfReplace(
   deps: RunsDeps,
   planner: RunPlanner,
   lab: string,
-  node: string,
+  { node, memberName }: Pick<JoinRequest, 'node' | 'memberName'>,
 ): Promise<RunPlan | null> {
   const newContainer = (await deps.labs.requireResources(lab)).nodes.find((container) => container.node === node);
   if (newContainer === undefined) return planReplace(deps, planner, lab, { node, force: false });
   if (newContainer.state !== 'running' && newContainer.state !== 'created') return null;
   await waitForNodesToRespond(deps.labs, lab, (await readLab(deps, lab)).recipe);
-  return planJoin(deps, planner, lab, { node }, { hasOldNodeJustLeft: true });
+  return planJoin(deps, planner, lab, { node, memberName }, { hasOldNodeJustLeft: true });
 }
 
 /**
@@ -144,10 +150,11 @@ async function planJoin(
   deps: RunsDeps,
   planner: RunPlanner,
   lab: string,
-  { node, zone }: JoinRequest,
+  joinRequest: JoinRequest,
   { hasOldNodeJustLeft }: { readonly hasOldNodeJustLeft: boolean },
 ): Promise<RunPlan> {
-  const plan = await planner.addMember(lab, { node, zone }, hasOldNodeJustLeft);
+  const { node } = joinRequest;
+  const plan = await planner.addMember(lab, joinRequest, hasOldNodeJustLeft);
   return {
     ...plan,
     title: formatReplaceTitle(lab, node),

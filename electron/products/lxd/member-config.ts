@@ -40,7 +40,7 @@ export function memberConfigStep(
     const results: string[] = [];
     for (const { settingName, clientArgs } of await listChanges(createQuery(dialect, operator), view, peer, node)) {
       const { exitCode, stderr } = await operator.attempt(
-        lxdClientCommand(dialect, node, ...clientArgs, '--target', node),
+        lxdClientCommand(dialect, node, ...clientArgs, '--target', getMemberName(view, node)),
       );
       results.push(exitCode === 0 ? `Copied ${settingName}.` : `Left out ${settingName} (${findCauseLine(stderr)}).`);
     }
@@ -77,7 +77,7 @@ async function listChanges(
   // With `?target=MEMBER`, the API includes that member's own settings of the object at `path`.
   const listMissingSettings = async (path: string) => {
     const onPeer = await query(peer, `${path}?target=${encodeURIComponent(getMemberName(view, peer))}`, configSchema);
-    const onNode = await query(node, `${path}?target=${node}`, configSchema);
+    const onNode = await query(node, `${path}?target=${encodeURIComponent(getMemberName(view, node))}`, configSchema);
     return listSetOnlyOnPeer(onPeer.config, onNode.config);
   };
   const changes: SettingChange[] = (await listMissingSettings('/1.0'))

@@ -54,6 +54,27 @@ describe('adding and removing members', () => {
     ]);
   });
 
+  it('gives a replacement the name of the old member, unless an interrupted run has done so', () => {
+    const present = buildLxdLabState(healthyLxdRolesByNode);
+    const plan = (node: string, view = present.view) =>
+      lxd.planAddMember({
+        request: buildLxdRequest(lxd),
+        subnets,
+        image: 'tag',
+        ...present,
+        view,
+        node,
+        memberName: 'db',
+      });
+    expect(listPlanStepIds(plan('node-4'))).toEqual([...joinOfNode4, 'rename:node-4', 'renamed']);
+    expect(listLxdPlanCommands(plan('node-4')).join('\n')).toContain('lxc cluster rename -- node-4 db');
+    const members = present.view?.members.map((one) =>
+      one.name === 'node-3' ? { ...one, node: 'node-3', name: 'db' } : one,
+    );
+    const renamedView = present.view && { ...present.view, members: members ?? [] };
+    expect(listPlanStepIds(plan('node-3', renamedView))).not.toContain('rename:node-3');
+  });
+
   it('removes a stopped member with instances or volumes only by force', () => {
     const present = buildLxdLabState(healthyLxdRolesByNode, ['node-3']);
     const on = [{ node: 'node-3' }];

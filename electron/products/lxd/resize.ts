@@ -89,6 +89,35 @@ export function planLxdMemberAddition(dialect: LxdLabDialect, lab: LabContext & 
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, lab.view, peer, node),
     ...failureDomainSteps(dialect, lab.view, peer, [{ node, zone }]),
+    ...renameSteps(dialect, lab, peer),
+  ];
+}
+
+/**
+ * Returns the steps that give a replacement the name of the member that it replaces. They come last, because the other
+ * steps of a join, and their undo, address the new member by the name of its node.
+ */
+function renameSteps(
+  dialect: LxdLabDialect,
+  { view, node, memberName }: LabContext & JoinRequest,
+  peer: string,
+): readonly Step[] {
+  const currentName = getMemberName(view, node);
+  if (memberName === undefined || memberName === currentName) return [];
+  // `--` keeps a name that begins with a hyphen from being parsed as an option.
+  const rename = lxdClientCommand(dialect, peer, 'cluster', 'rename', '--', currentName, memberName);
+  return [
+    commandsStep(`rename:${node}`, `Give ${node} its name ${memberName} again`, [[rename]], {
+      isTemporaryRefusal: isDatabaseLocked,
+    }),
+    {
+      kind: 'wait',
+      id: 'renamed',
+      title: `Wait until the cluster lists ${memberName}`,
+      timeout: 30_000,
+      unmet: (currentView) => (getMemberName(currentView, node) === memberName ? null : `${node} has another name`),
+      exportedCommands: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
+    },
   ];
 }
 

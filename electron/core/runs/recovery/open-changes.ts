@@ -30,12 +30,16 @@ const openChangeSchema = v.object({
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   /** What remains to be done. */
   rest: v.variant('do', [
-    /** Replaces a node. `old` is the id of its old container, and is missing if it had none. `zone` is its zone. */
+    /**
+     * Replaces a node. `old` is the id of its old container, and is missing if it had none. `zone` is its zone, and
+     * `memberName` its name in the cluster, if that differs from `node`.
+     */
     v.object({
       do: v.literal('replace-member'),
       node: v.string(),
       old: v.optional(v.string()),
       zone: v.optional(v.string()),
+      memberName: v.optional(v.string()),
     }),
     v.object({
       do: v.literal('action'),

@@ -39,7 +39,7 @@ export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: s
     case undefined:
       return planForHalfRemovedNode(deps, plans, lab);
     case 'replace-member':
-      return planRestOfReplace(deps, plans, lab, remainingWork.node);
+      return planRestOfReplace(deps, plans, lab, remainingWork);
     case 'action':
       return plans.action(lab, {
         action: remainingWork.action,
