@@ -1,9 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LogLine } from '../../../shared/model/logs.ts';
+import type { Quote } from '../../../shared/model/quote.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import type { WatchedNode } from '../observers/node-sources.ts';
 import type { ObservedLab, ObserverPart } from '../observers/observed-lab.ts';
+import { quoteLogLine } from './causes.ts';
 import { parseLogLines, type LogFile } from './log-file.ts';
 import { CrashLoopDetector, parseServiceStates, type ServiceState } from './service-states.ts';
 
@@ -35,6 +37,24 @@ export interface ServiceReport {
   readonly services: ReadonlyMap<string, ServiceState & { readonly isCrashing: boolean }>;
   /** The last lines of all logs, oldest first. */
   readonly logLines: readonly LogLine[];
+}
+
+/** One failed start logs fewer lines than this, so earlier errors are about something else. */
+const linesPerStart = 40;
+
+/** Matches the last words of a program, which only sum up the errors before them. */
+const summaryPattern = /\bexiting\b/i;
+
+/**
+ * Finds the last error in the log of a service that keeps exiting, or returns null. An error in its configuration may
+ * have no level, because a program reads that before it sets up its logging.
+ */
+export function findExitError({ logLines }: ServiceReport, log: LogFile): Quote | null {
+  const line = logLines
+    .filter(({ file }) => file === log.name)
+    .slice(-linesPerStart)
+    .findLast(({ level, text }) => (level === 'error' || /\berror\b/i.test(text)) && !summaryPattern.test(text));
+  return line === undefined ? null : quoteLogLine(line);
 }
 
 interface PolledNode {

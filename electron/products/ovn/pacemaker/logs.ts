@@ -19,11 +19,17 @@ export const pacemakerLog: LogFile = {
   format: createLibqbFormat(/\s([a-z]+): /),
 };
 
+/** Corosync's log. After its time, a line looks like `[123] node-1 corosync notice  [QUORUM] …`. */
+export const corosyncLog: LogFile = {
+  name: 'corosync',
+  path: '/var/log/corosync/corosync.log',
+  format: createLibqbFormat(/ corosync (\w+)/),
+};
+
 /** All logs of a Pacemaker lab: those of the members, and that of the load balancer. */
 export const pacemakerLabLogs: readonly LogFile[] = [
   pacemakerLog,
-  // After its time, a line looks like `[123] node-1 corosync notice  [QUORUM] …`.
-  { name: 'corosync', path: '/var/log/corosync/corosync.log', format: createLibqbFormat(/ corosync (\w+)/) },
+  corosyncLog,
   // A line looks like `Sat Dec 26 03:10:36 2026: stood still for 4.0 s, …: reset`.
   {
     name: 'watchdog',

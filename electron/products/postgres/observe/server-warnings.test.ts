@@ -49,6 +49,11 @@ it('does not advise starting a primary that has failed for an unknown reason', (
   expect(fixes(stoppedPrimary('node-1', 'PANIC:  something new'))).toEqual([undefined, 'The cause is not known.']);
 });
 
+it('names the start as the second step after an error that no known cause matches', () => {
+  const failed = stoppedPrimary('node-1', 'FATAL:  could not load server certificate file "/a.crt"');
+  expect(fixes(failed).at(-1)).toMatch(/Correct the error first.* Then: `quorate do a start-server node-1`$/);
+});
+
 it('advises resuming the replay of a standby that does not connect because it is paused', () => {
   const paused = postgresStandbyFacts('node-2', 1, { paused: true, receiver: null });
   expect(fixes(postgresPrimaryFacts('node-1', []), paused).join()).toContain('pg_wal_replay_resume()');

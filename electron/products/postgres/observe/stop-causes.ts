@@ -1,7 +1,7 @@
 import type { Replica } from '../../../../shared/model/replica.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { explainError, type KnownCause } from '../../../core/recipes/causes.ts';
+import { adviseUnknownCause, explainError, type KnownCause } from '../../../core/recipes/causes.ts';
 import { postgresDataFolder, postgresConfigFolder } from '../commands.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
 import { settingTooLowPattern } from './server-log.ts';
@@ -124,6 +124,12 @@ export function adviseOnStoppedServer({
       pattern: /data directory ".*" has invalid permissions/,
       advice: () =>
         runThenStart('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),
+    },
+    // Any other setting can be wrong too. The server refuses it at each start, whereas a PANIC need not recur.
+    {
+      pattern: /^(?!.*PANIC: )/,
+      advice: () =>
+        adviseUnknownCause(`Correct the error first, e.g. in ${postgresConfigFolder} on ${node}. ${thenStart}`),
     },
   ];
   // Damaged data can only be repaired by copying a running primary.

@@ -1,5 +1,6 @@
 import type { NodeState } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { WatchedBackend } from './balancer-source.ts';
 
 /** A backend of HAProxy's configuration, and the database behind it. */
@@ -25,6 +26,8 @@ export interface BalancerFacts {
   readonly asking: boolean;
   /** Whether the node responds, but HAProxy does not run on it. */
   readonly isHaproxyStopped: boolean;
+  /** The error in the configuration of a stopped HAProxy, if it has one. */
+  readonly configError?: Quote | null;
   /** The command that starts HAProxy on the node. */
   readonly startCommand: string;
   readonly lastAnswerAt: Millis | null;

@@ -10,6 +10,7 @@ import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/obse
 import type { Observations } from '../../../../core/observers/observer.ts';
 import { toObserved } from '../../../../core/observers/poll-nodes.ts';
 import { BalancerSource } from './balancer-source.ts';
+import { HaproxyConfigCheck } from './config-check.ts';
 import { buildBackendEntities } from './entities.ts';
 import type { HaproxyBackend, BalancerFacts } from './facts.ts';
 import { formatServiceCommand, type KnownNodes } from '../../../../core/recipes/service-commands.ts';
@@ -44,10 +45,15 @@ export function watchBalancer(
   // The only source polls HAProxy's statistics on the balancer's node.
   const sources = lab.openSources((options) => new BalancerSource(options), isBalancer);
   const observeCluster = lab.nestWatch(openClusterWatch, (foundNode) => !isBalancer(foundNode));
+  const configCheck = lab.addPart(new HaproxyConfigCheck(lab, node));
   return {
     getObservations: (hasPersisted) => {
       const cluster = observeCluster();
-      const balancer = collectFacts(node, sources, lab.nodes.all);
+      const facts = collectFacts(node, sources, lab.nodes.all);
+      const balancer = {
+        ...facts,
+        configError: configCheck.findError(facts.state === 'running' && facts.isHaproxyStopped),
+      };
       const balancerObservation = toObserved('show stat of HAProxy', balancer);
       const databases = cluster.databases.map((database) => withBalancerOutage(database, balancer, backends));
       const promotedNodes = listPromotedNodes(cluster, resource);

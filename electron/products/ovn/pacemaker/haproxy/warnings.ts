@@ -182,11 +182,23 @@ const unavailableWarning = (balancer: BalancerFacts, problem: string): Warning =
   node: balancer.node,
 });
 
-function suggestBalancerRepair({ node, state, cut, isHaproxyStopped, startCommand }: BalancerFacts): Advice {
+function suggestBalancerRepair({
+  node,
+  state,
+  cut,
+  configError,
+  isHaproxyStopped,
+  startCommand,
+}: BalancerFacts): Advice {
   if (state === null || state === 'gone')
     return { fix: 'Finish the lab, which creates the node again.', remedies: [{ do: 'finish' }] };
   if (cut) return { fix: `Reconnect ${node}` };
   if (state !== 'running') return { fix: `${state === 'paused' ? 'Resume' : 'Start'} ${node}` };
+  if (configError != null)
+    return {
+      fix: `It cannot start with this configuration. Correct the error first. Then, on ${node}: \`${startCommand}\``,
+      quote: configError,
+    };
   return isHaproxyStopped
     ? adviseCommandOnNode(node, 'If it does not start, its log says why. Start it', startCommand)
     : { fix: `Restart ${node}.`, remedies: [{ do: 'restart', nodes: [node] }] };

@@ -1,3 +1,4 @@
+import type { DaemonCrash } from './crashing-daemons.ts';
 import type { ResourceInstance } from './crm-mon.ts';
 import type { NodeClusterView } from './node-cluster-view.ts';
 
@@ -9,6 +10,8 @@ export interface NodeReport {
   /** Whether the engine has disconnected it from the others. */
   readonly cut: boolean;
   readonly clusterView: NodeClusterView | null;
+  /** Set if Corosync or Pacemaker is known to exit after each start. */
+  readonly crash?: DaemonCrash | null;
 }
 
 /** The role of a resource on a node, and which node reported it. */

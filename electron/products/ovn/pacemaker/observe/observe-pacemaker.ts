@@ -13,9 +13,12 @@ import type { NodeSources } from '../../../../core/observers/node-sources.ts';
 import type { ObservedLab, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 import { toObserved } from '../../../../core/observers/poll-nodes.ts';
+import { ServicePoller } from '../../../../core/recipes/service-poller.ts';
 import { virtualIpResource } from '../commands.ts';
 import { FailoverForecaster } from '../failover/forecaster.ts';
 import { addFailoverPredictions } from '../failover/predictions.ts';
+import { corosyncLog, pacemakerLog } from '../logs.ts';
+import { findDaemonCrash, type DaemonCrash } from './crashing-daemons.ts';
 import { markOfflineReplicas } from './offline-replicas.ts';
 import { listAddressResources, type Cib } from './cib.ts';
 import { withAddressConsequences } from './consequences.ts';
@@ -55,6 +58,7 @@ class PacemakerWatch implements ProductWatch {
   readonly #getManagedObservations: () => Observations;
   readonly #forecaster: FailoverForecaster;
   readonly #failureLogLines: FailureLines;
+  readonly #servicePoller: ServicePoller;
   readonly #leaderlessTimer = new LeaderlessTimer();
   /** The CIB that was last read. It fills the gap while the CIB is read again after a change. */
   #lastCib: Cib | null = null;
@@ -78,6 +82,7 @@ class PacemakerWatch implements ProductWatch {
     this.#getManagedObservations = lab.nestWatch((innerLab) => watchOptions.openDatabaseWatch(innerLab, getParameters));
     this.#forecaster = lab.addPart(new FailoverForecaster(lab, watchOptions.resource));
     this.#failureLogLines = lab.addPart(new FailureLines(lab));
+    this.#servicePoller = lab.addPart(new ServicePoller(lab, [corosyncLog, pacemakerLog]));
   }
 
   /** Passes the latest state on to the background tasks: the forecast, and the search for log lines. */
@@ -103,7 +108,7 @@ class PacemakerWatch implements ProductWatch {
    * resources, the predicted failovers, outages of the virtual IP address, and the warnings about all of these.
    */
   getObservations(hasPersisted: HasPersisted): Observations {
-    const reports = this.#collectReports();
+    const reports = this.#collectReports().map((report) => ({ ...report, crash: this.#findCrash(report) }));
     const bestReport = chooseBestReport(reports);
     // Only the node with the best report reads the *placement inputs*: the CIB and the scores from which Pacemaker
     // decides where resources run.
@@ -210,6 +215,15 @@ class PacemakerWatch implements ProductWatch {
         clusterView: source?.clusterView ?? null,
       };
     });
+  }
+
+  /** Finds the daemon that keeps exiting on a node. Only a deployed node on which a daemon is down is polled for it. */
+  #findCrash({ node, answers, clusterView }: NodeReport): DaemonCrash | null {
+    if (!answers || clusterView === null || clusterView.unstartedServices.includes('ovn-controller')) return null;
+    if (clusterView.corosync !== null && clusterView.pacemaker !== null) return null;
+    const crash = findDaemonCrash(this.#servicePoller.requestReport(node));
+    // A daemon counts as crashing for a while after its last exit, but its response is newer than that.
+    return crash !== null && clusterView[crash.daemon] === null ? crash : null;
   }
 
   #buildCorosyncMembership(): DatabaseView {

@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Impairment } from '../../../../../shared/model/replica.ts';
 import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
+import { describeDaemonCrash } from './crashing-daemons.ts';
 import { chooseBestReport, type NodeReport } from './node-reports.ts';
 
 /**
@@ -29,13 +30,14 @@ export function markOfflineReplicas(database: DatabaseView, reports: readonly No
 }
 
 /**
- * Explains why a responding node is not online: a daemon is stopped, it is still joining, or its Corosync has a
- * problem.
+ * Explains why a responding node is not online: a daemon keeps exiting or is stopped, it is still joining, or its
+ * Corosync has a problem.
  * @param status the node's status in Pacemaker, according to the trusted view
  * @param hasVote whether the node is a member of Corosync, according to the trusted view
  */
-function explainOffline({ node, clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
+function explainOffline({ node, clusterView, crash }: NodeReport, status: string, hasVote: boolean): Impairment {
   const cause = 'offline';
+  if (crash != null) return { cause, ...describeDaemonCrash(node, crash) };
   if (clusterView !== null && clusterView.stoppedDaemons.length > 0) {
     const isOnlyPacemakerStopped = hasVote && !clusterView.stoppedDaemons.includes('corosync');
     const stoppedMessage = isOnlyPacemakerStopped

@@ -10,6 +10,7 @@ import {
   describeMissingVoterRepairs,
 } from '../../../../core/observers/quorum-warnings.ts';
 import { listPacemakerFailoverWarnings, type WarningWithCommands } from '../failover/warnings.ts';
+import { describeDaemonCrash } from './crashing-daemons.ts';
 import { listAwaitedFencingWarnings, listFencedNodeWarnings } from './fencing-warnings.ts';
 import { chooseBestReport, listReportedRoles, listUnresponsivePacemakers } from './node-reports.ts';
 import { findResourceNeeds } from './needed-resources.ts';
@@ -34,6 +35,7 @@ export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted
   const warnings = [
     ...awaitedFencingWarnings,
     ...listFencedNodeWarnings(facts),
+    ...listCrashWarnings(facts),
     ...listQuorumWarnings(facts),
     ...listUnresponsiveWarnings(facts, hasPersisted),
     ...disagreementWarnings(facts.corosync, hasPersisted),
@@ -139,6 +141,18 @@ function listMissingAddressWarnings(
     }));
 }
 
+/** Warns about each daemon that keeps exiting. That needs no other node's view, so it works if all nodes have it. */
+function listCrashWarnings({ reports }: PacemakerWarningFacts): readonly Warning[] {
+  return reports.flatMap(({ node, crash }): readonly Warning[] => {
+    if (crash == null) return [];
+    const { message, ...advice } = describeDaemonCrash(node, crash);
+    return [{ code: 'replica/crashing', message: `${message}.`, ...advice, node }];
+  });
+}
+
+const hasCrash = (reports: PacemakerWarningFacts['reports'], node: string | undefined) =>
+  reports.some((one) => one.node === node && one.crash != null);
+
 function listUnresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const unresponsiveNodes = listUnresponsivePacemakers(reports);
   const [node] = unresponsiveNodes;
@@ -167,12 +181,12 @@ function listNonMemberWarnings(
 
 /**
  * Warns about each node that responds but is offline in Pacemaker. Every database has the same warning about such a
- * node, so only the first is kept. Other impairments are left to the warnings about each database.
+ * node, so only the first is kept. Other impairments, and a daemon that keeps exiting, have their own warnings.
  */
-function listOfflineWarnings({ corosync, databases }: PacemakerWarningFacts): readonly Warning[] {
+function listOfflineWarnings({ corosync, databases, reports }: PacemakerWarningFacts): readonly Warning[] {
   const warnings = [corosync, ...databases]
     .flatMap(listImpairmentWarnings)
-    .filter(({ code }) => code === 'replica/offline');
+    .filter(({ code, node }) => code === 'replica/offline' && !hasCrash(reports, node));
   return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
@@ -187,7 +201,9 @@ function listQuorumWarnings({ corosync, reports }: PacemakerWarningFacts): reado
     demote: 'Pacemaker demotes promoted resources and stops all others',
     suicide: 'Pacemaker fences the nodes',
   }[policy];
-  const fix = describeMissingVoterRepairs(corosync, quorum);
+  // No restart brings back a voter whose daemon keeps exiting.
+  const members = quorum.members.filter((node) => !hasCrash(reports, node));
+  const fix = describeMissingVoterRepairs(corosync, { ...quorum, members });
   const { answering: respondingCount, voters: voterCount, needed: neededCount } = quorum;
   return [
     {
