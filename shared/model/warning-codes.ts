@@ -33,6 +33,7 @@ export const genericWarnings: WarningCodes = {
   'entity/unknown-node': 'An object of the product is on a member that is no node of the lab.',
   'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',
   'experiment/running': 'Another Quorate process is running an experiment in the lab.',
+  'interface/down': 'A network interface that connects a node to its lab was set down inside the node.',
   'lab/at-risk':
     'The lab is too small to lose a node, its quorum needs every vote, or no other warning says why it is not green.',
   'lab/starting': 'The lab is starting after a restart of the engine or its computer, and is not healthy yet.',

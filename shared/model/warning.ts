@@ -11,6 +11,8 @@ export interface Warning extends Advice {
   readonly node?: string;
   /** In the warning about a restart of the engine: the nodes that it has stopped. They are no faults of their own. */
   readonly stoppedNodes?: readonly string[];
+  /** In the warning about an interface that is down: those of the node's addresses in the lab that it has. */
+  readonly lostAddresses?: readonly string[];
   /** The id of the database that the warning is about. */
   readonly database?: string;
   /**
@@ -23,6 +25,11 @@ export interface Warning extends Advice {
    * nodes is cut. An empty list stands for the link from `node` to the leader of any database.
    */
   readonly peers?: readonly string[];
+  /**
+   * Set if the warning follows from a break in other traffic than a database's: the nodes at its ends, and the full
+   * name of its network. The default is the lab's first network.
+   */
+  readonly path?: { readonly network?: string; readonly nodes: readonly string[] };
   /**
    * Marks a warning about something that neither clients nor the cluster's redundancy depend on, e.g. a failed backup
    * job. It is shown with its advice, but leaves the lab healthy, and sets neither the headline nor a repair.

@@ -56,6 +56,52 @@ const absentNode: CauseRule = (warning, { absences }) => {
 const statedByProduct: CauseRule = ({ followsFrom }) =>
   followsFrom === undefined ? null : (cause) => refersTo(followsFrom, cause);
 
+/** Whether a replica is known to use another of its node's addresses than those of an interface that is down. */
+function usesOtherInterface({ node, address }: Replica, { lostAddresses = [] }: Warning, lab: CauseContext): boolean {
+  const words = address?.split(/[^\d.]+/) ?? [];
+  const addresses = lab.nodes.find(({ name }) => name === node)?.addresses ?? [];
+  return addresses.some((one) => words.includes(one.address) && !lostAddresses.includes(one.address));
+}
+
+/**
+ * An interface that is down cuts all links of its node in that network. It explains the symptoms of that node, those of
+ * the nodes that use its server, and an outage of a database that needs that server.
+ */
+const downInterface: CauseRule = (warning, lab) => {
+  const { code, node, peers = [] } = warning;
+  const isOutage = isOutageWarning(warning);
+  const needsLinks = isLinkSymptom(warning) || code === 'client/unreachable' || code === 'status/failed';
+  if (!isOutage && !needsLinks) return null;
+  return (cause) => {
+    if (cause.code !== 'interface/down') return false;
+    const replicas = listReplicas(warning, lab);
+    const ownReplicas = replicas.filter((one) => one.node === cause.node);
+    const cutReplicas = ownReplicas.filter((one) => !usesOtherInterface(one, cause, lab));
+    if (ownReplicas.length > 0 && cutReplicas.length === 0) return false;
+    if (node === cause.node || peers.includes(cause.node ?? '')) return true;
+    if (isOutage || node === undefined)
+      return cutReplicas.some(({ leads }) => code !== 'database/no-active' || leads !== false);
+    if (!isLinkSymptom(warning) || peers.length > 0) return false;
+    const isSource = replicas.some((one) => one.node === node && one.sync?.node === cause.node);
+    return isSource || cutReplicas.some(({ leads }) => leads === true);
+  };
+};
+
+/**
+ * Traffic fails if the interface at one of its ends is down. An interface without an address is the port of a bridge,
+ * which recipes never put into their first network.
+ */
+const downInterfaceOnPath: CauseRule = ({ path }, { nodes }) =>
+  path === undefined
+    ? null
+    : ({ code, node = '', lostAddresses = [] }) => {
+        if (code !== 'interface/down' || !path.nodes.includes(node)) return false;
+        const addresses = nodes.find(({ name }) => name === node)?.addresses ?? [];
+        const used = addresses.find(({ network }) => network === (path.network ?? network));
+        const mayBeBridgePort = lostAddresses.length === 0 && used !== addresses[0];
+        return used !== undefined && (mayBeBridgePort || lostAddresses.includes(used.address));
+      };
+
 /**
  * A failover manager stops the servers on a node that is outside its quorum. The view lists the manager's own cluster
  * as a database with elections, which has `withoutQuorum` if the manager leaves the servers running.
@@ -204,6 +250,8 @@ const upstreamServer: CauseRule = (warning, lab) => {
 export const causeRules: readonly CauseRule[] = [
   absentNode,
   statedByProduct,
+  downInterface,
+  downInterfaceOnPath,
   stoppedByManager,
   disabledByManager,
   nodeResources,

@@ -195,6 +195,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
   return (
     describeIgnoredQuorumLoss(cells) ||
     describeLinkFault(lab, 'link/cut') ||
+    describeFirstFault(lab, ({ code }) => code === 'interface/down') ||
     describeImpairedServers(cells) ||
     // The failover manager predicts that a failover fails, the successor lacks writes or refuses clients, a program
     // that applies writes (such as northd) would be missing, or a client would be cut off.

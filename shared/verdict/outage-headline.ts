@@ -67,14 +67,15 @@ export function buildOutageHeadline(
 }
 
 /**
- * Puts the root cause of an outage before its description. That is only needed for a cause in a failover manager, or in
- * the cluster as a whole: the description already covers nodes, servers and links.
+ * Puts the root cause of an outage before its description. That is only needed for a cause in a failover manager, in
+ * an interface, or in the cluster as a whole: the description already covers nodes, servers and links.
  */
 function addRootCause(lab: VerdictInput, detail: string): string {
   const hasHiddenCause = (warning: Warning) => {
     const cause = findRootCause(warning, lab.warnings ?? []);
     if (cause === null || warning.node !== undefined || isLinkSymptom(warning)) return false;
     const isAboutCluster = cause.node === undefined && cause.database !== undefined;
+    if (cause.code === 'interface/down') return true;
     return isAboutManager(cause) || isWorkInProgress(cause) || (isAboutCluster && !isOutageWarning(cause));
   };
   const causeText = describeFirstFault(lab, hasHiddenCause);

@@ -80,3 +80,31 @@ test('no repair starts a node that runs', () => {
     [],
   );
 });
+
+test('an interface that is down explains only what needs its network', () => {
+  const raft = buildVerdictInput([cluster(['up', 'up', 'up'], true, { id: 'nb' })]);
+  const nodes = raft.nodes.map((node, index) => ({
+    ...node,
+    addresses: [
+      { network: 'a-mgmt', address: `172.28.31.${11 + index}` },
+      { network: 'a-underlay', address: `172.28.32.${11 + index}` },
+    ],
+  }));
+  const lab = { ...raft, nodes };
+  const down = (...lostAddresses: readonly string[]) =>
+    warning('interface/down', 'node-2', { lostAddresses, ...advise('a', '', { do: 'type', command: 'up' }) });
+  const symptoms = [
+    warning('replica/unreachable', 'node-2', { database: 'nb', ...offering('repoint', 'node-2') }),
+    warning('northd/not-working', 'node-2', { peers: [] }),
+    warning('address/twice', undefined, { path: { nodes: ['node-1', 'node-2'] } }),
+    warning('tunnel/down', 'node-3', { path: { network: 'a-underlay', nodes: ['node-3', 'node-2'] } }),
+    warning('replica/unreachable', 'node-3', { database: 'nb' }),
+    warning('replica/low-on-disk', 'node-2'),
+  ];
+  const cause = 'interface/down';
+  expect(judge(lab, down('172.28.31.12'), ...symptoms.slice(0, 5))).toEqual({
+    causes: [null, cause, cause, cause, null, null],
+    repairs: ['up'],
+  });
+  expect(judge(lab, down(), ...symptoms).causes).toEqual([null, null, null, null, cause, null, null]);
+});

@@ -53,6 +53,8 @@ export interface VerdictInput {
     readonly entry?: true;
     /** Set if the product reports that the node is not a member of the cluster. */
     readonly outside?: true;
+    /** Its address in each network, in the order of the recipe. Missing in a LabSummary. */
+    readonly addresses?: readonly { readonly network: string; readonly address: string }[];
     /** The machine that runs the node. */
     readonly host?: string;
     readonly zone?: string;

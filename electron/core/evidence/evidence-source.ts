@@ -16,8 +16,18 @@ export interface EvidenceContext {
   readonly onChange: () => void;
 }
 
+/** A network interface of a node that was set down. */
+export interface DownInterface {
+  /** E.g. `eth0`. */
+  readonly name: string;
+  /** Those of the node's addresses in the lab that it has. Empty for the port of a bridge. */
+  readonly addresses: readonly string[];
+}
+
 /** What one source knows about a node. */
-export type EvidencePart = Partial<Omit<NodeEvidence, 'node'>>;
+export interface EvidencePart extends Partial<Omit<NodeEvidence, 'node'>> {
+  readonly downInterfaces?: readonly DownInterface[];
+}
 
 /** Reads one part of the evidence of a node, which may be stopped. An error that it throws is shown as a gap. */
 export type ReadEvidence = (node: FoundNode, signal: AbortSignal) => Promise<EvidencePart>;

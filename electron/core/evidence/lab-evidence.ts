@@ -3,11 +3,12 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { readFileChanges } from './changes/read-file-changes.ts';
+import { buildInterfaceWarning, readDownInterfaces } from './down-interfaces.ts';
 import { EvidencePoll, type EvidenceSource } from './evidence-poll.ts';
 import type { EvidenceContext } from './evidence-source.ts';
 import { LogEvidence } from './logs/log-evidence.ts';
 import { SuppliedQuotes } from './logs/supplied-quotes.ts';
-import { listTroubledNodes } from './troubled-nodes.ts';
+import { isLeftToItself, listTroubledNodes } from './troubled-nodes.ts';
 
 /** Gathers the evidence of the nodes in trouble while a lab is watched, and adds it to the lab's views. */
 export class LabEvidence {
@@ -23,13 +24,35 @@ export class LabEvidence {
       intervalMs: 10_000,
       read: (node, signal) => readFileChanges(context.engine, node, context.recipe, signal),
     };
-    const sources = [this.#logs, files];
+    const interfaces: EvidenceSource = {
+      subject: 'network interfaces',
+      intervalMs: 3000,
+      read: (node, signal) => readDownInterfaces(context.engine, node, signal),
+    };
+    const sources = [this.#logs, files, interfaces];
     this.#polls = sources.map((source) => new EvidencePoll(source, context.onChange));
   }
 
   /** True while the last view lacks evidence that is being read. */
   get isPending(): boolean {
     return this.#logs.isPending || this.#polls.some(({ isPending }) => isPending);
+  }
+
+  /**
+   * Returns the view with a warning about each interface that is known to be down. Only the nodes that `annotateView`
+   * has found to be in trouble are read, so a healthy lab costs nothing.
+   */
+  withInterfaceWarnings(view: LabView): LabView {
+    const warnings = view.nodes
+      // An engine may disconnect a node by setting its interface down, which `reconnect` undoes.
+      .filter(({ state, cut }) => state === 'running' && !cut)
+      .flatMap(({ name }) =>
+        this.#polls
+          .flatMap((poll) => poll.get(name).downInterfaces ?? [])
+          .map((one) => buildInterfaceWarning(view.name, name, one)),
+      );
+    if (warnings.length === 0 || !isLeftToItself(view)) return view;
+    return { ...view, warnings: [...warnings, ...view.warnings] };
   }
 
   /**

@@ -116,7 +116,8 @@ export class LabViewBuilder {
     const canRecreateContainers = recipe?.upgrade !== undefined;
     const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
     const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
-    const processedView = this.#postProcess(withContainerWarnings, observers);
+    const withInterfaces = observers?.evidence?.withInterfaceWarnings(withContainerWarnings) ?? withContainerWarnings;
+    const processedView = this.#postProcess(withInterfaces, observers);
     const withEvidence =
       observers?.evidence?.annotateView(processedView, listing.nodes, observers.settled) ?? processedView;
     const finalView = withRootCauses(withEvidence);

@@ -150,6 +150,10 @@ function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonl
     message: `Packets do not cross ${node}'s ${noun} to ${names}, although the nodes are running.`,
     ...(settingsRepair ?? adviseUnknownCause(`Tunnels use UDP port 6081 on ${inputs.labName}-underlay.`)),
     node,
+    // Wrong settings are a fault of their own.
+    ...(settingsRepair === null && {
+      path: { network: `${inputs.labName}-underlay`, nodes: [node, ...unreachablePeers] },
+    }),
   };
   const remainingTunnels = brokenTunnels.filter(({ from, to }) => from !== node && to !== node);
   return [warning, ...listTunnelWarnings(inputs, remainingTunnels)];

@@ -251,6 +251,7 @@ function listDuplicateAddressWarnings(facts: PacemakerWarningFacts): readonly Wa
       code: 'address/twice',
       message: `${formatList(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
       fix: 'Reconnect them.',
+      path: { nodes },
       ...(findResourceNeeds(facts).isNeeded(name) ? {} : { informational: true }),
       database: corosync.id,
     }));
