@@ -10,7 +10,7 @@ const ofElectron = /electron\.spec\.ts$/;
 /** Tests of one screen against pushed views: no backend and no containers. */
 const ofPage = /\.test\.ts$/;
 /** Those that run axe and these files are slow, so they belong to the part `layout` instead of `npm test`. */
-const slow = /axe finds|(documents|lxd|snapshots)-screen\.test/;
+const slow = /axe finds|(documents|lxd|snapshots)-screen\.test|layout-placement/;
 
 /**
  * Without the first flag, V8 parses the page's script a second time, for the stack of an error that a library creates

@@ -33,20 +33,24 @@
   );
   const measured = $derived(client === null ? null : describeClientResults(client));
   const abilities = $derived(measured ?? forecast);
+  /** A side with a single tile has no room for the longest texts on one line. */
+  const isNarrow = $derived(area.right - area.left < 280);
   const resultOriginText = $derived(
-    measured === null ? words.forecastFor(database?.short ?? '') : words.measuredOn(client?.node ?? ''),
+    measured === null
+      ? words.forecastFor(database?.short ?? '', isNarrow)
+      : words.measuredOn(client?.node ?? '', isNarrow),
   );
 </script>
 
-<div class="frame" role="group" aria-label={title} style={formatRectStyle(area)}>
-  <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.roleSummary}>{forecast?.roleSummary}</span></p>
+<div class="frame" class:narrow={isNarrow} role="group" aria-label={title} style={formatRectStyle(area)}>
+  <p class="title"><b>{title}</b><span class="dim">{forecast?.roleSummary}</span></p>
   {#if abilities !== null}
     <div class="client" style:height="{area.footerHeight}px">
       <p class="dim t12 cut" title={resultOriginText}>{resultOriginText}</p>
       {#each [abilities.writes, abilities.reads] as { mark, text, reason: why }, position (position)}
         <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
-          <Mark kind={mark} size={14} /><b class="cut">{text}</b>
-          {#if why !== '' && area.footerHeight === sideFooterHeights.roomy}<span class="sub t12 cut">
+          <Mark kind={mark} size={14} /><b>{text}</b>
+          {#if why !== '' && area.footerHeight === sideFooterHeights.roomy}<span class="sub t12">
               {why}
             </span>{/if}
         </div>
@@ -89,8 +93,31 @@
     column-gap: 8px;
     align-items: center;
   }
+  /* A client's error can have any length, so the tooltip has the rest. */
   .ability span {
     grid-column: 2;
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+    overflow-wrap: anywhere;
+    line-height: 13px;
+  }
+  .narrow .title {
+    align-items: center;
+    height: 36px;
+    padding: 4px 8px 0 12px;
+  }
+  .narrow .client {
+    padding-inline: 12px 6px;
+  }
+  .narrow :is(.title span, .ability b) {
+    font-size: 12px;
+    line-height: 13px;
+  }
+  .narrow .ability span {
+    font-size: 11px;
   }
   [title] {
     pointer-events: auto;

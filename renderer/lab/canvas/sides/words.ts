@@ -1,7 +1,7 @@
 /** The texts of the partition picture in the Cluster view. */
 export const partitionWords = {
-  forecastFor: (database: string) => `Forecast for a client of ${database}`,
-  measuredOn: (node: string) => `Tried by a client on ${node}`,
+  forecastFor: (database: string, isShort: boolean) => `Forecast for ${isShort ? '' : 'a client of '}${database}`,
+  measuredOn: (node: string, isShort: boolean) => `Tried ${isShort ? '' : 'by a client '}on ${node}`,
   cutLabel: 'cut',
   reachesAllSides: 'reaches all sides',
   ringTitle: 'Ring',
