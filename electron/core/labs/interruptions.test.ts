@@ -27,7 +27,11 @@ const noQuorum = { code: 'database/no-quorum', message: 'OVN NB has no quorum.' 
 /** Lets this many servers time out. */
 function silence(count: number): void {
   const database = cluster(names.map((_, index) => (index < 3 - count ? 'up' : 'silent')));
-  const replicas = database.replicas.map((one) => (one.answers ? one : { ...one, kind: 'unknown' as const }));
+  const replicas = database.replicas.map((one) => ({
+    ...one,
+    kind: one.answers ? one.kind : ('unknown' as const),
+    servers: one.servers.map((server) => ({ ...server, address: server.address.replace('172.28.31', '10.9.0') })),
+  }));
   const answers = new Map(replicas.map((one) => [one.node, { source: '', observedAt: 0, answers: one.answers }]));
   lab.script.update({ databases: [{ ...database, replicas }], answers, warnings: count > 1 ? [noQuorum] : [] });
 }
