@@ -59,6 +59,7 @@
   let flowNodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
   let hasUserMovedViewport = false;
+  let isMoving = $state(false);
   let lastWindowSize = '';
   let element = $state<HTMLElement | null>(null);
   const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
@@ -203,6 +204,7 @@
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <div
   class="canvas"
+  class:moving={isMoving}
   bind:this={element}
   onkeydown={(event) => keyboard.onkeydown(event)}
   {ondblclick}
@@ -237,8 +239,11 @@
     proOptions={{ hideAttribution: true }}
     onmovestart={(event) => {
       // Moves made by code have no event.
-      if (event !== null) hasUserMovedViewport = true;
+      if (event === null) return;
+      hasUserMovedViewport = true;
+      isMoving = true;
     }}
+    onmoveend={() => (isMoving = false)}
     onpaneclick={() => lab.deselect()}
     onnodeclick={({ node, event }) => {
       canvas.focusedNode = node.id;
@@ -288,6 +293,10 @@
   }
   .canvas :global(.svelte-flow) {
     background: none;
+  }
+  /* The browser then scales a cached image instead of drawing each frame. That image would stay blurred afterwards. */
+  .moving :global(.svelte-flow__viewport) {
+    will-change: transform;
   }
   .canvas :global(.svelte-flow__node) {
     pointer-events: none !important;

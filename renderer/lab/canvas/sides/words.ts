@@ -1,6 +1,6 @@
 /** The texts of the partition picture in the Cluster view. */
 export const partitionWords = {
-  forecastFor: (database: string, isShort: boolean) => `Forecast for ${isShort ? '' : 'a client of '}${database}`,
+  forecastFor: (database: string, isShort = false) => `Forecast for ${isShort ? '' : 'a client of '}${database}`,
   measuredOn: (node: string, isShort: boolean) => `Tried ${isShort ? '' : 'by a client '}on ${node}`,
   cutLabel: 'cut',
   reachesAllSides: 'reaches all sides',
