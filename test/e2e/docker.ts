@@ -14,12 +14,13 @@ export async function docker(...words: readonly string[]): Promise<string> {
 /** Lists a lab's containers, networks and volumes as `kind name`. The list is empty if none remain. */
 export async function objectsOf(lab: string): Promise<readonly string[]> {
   const labFilter = ['--filter', `label=io.quorate.lab=${lab}`];
-  const [containers, networks, volumes] = await Promise.all([
+  const lists = await Promise.all([
+    docker('ps', '-a', '--filter', `label=io.quorate.sidecar-of=${lab}`, '--format', 'container {{.Names}}'),
     docker('ps', '-a', ...labFilter, '--format', 'container {{.Names}}'),
     docker('network', 'ls', ...labFilter, '--format', 'network {{.Name}}'),
     docker('volume', 'ls', ...labFilter, '--format', 'volume {{.Name}}'),
   ]);
-  return [containers, networks, volumes].flatMap((text) => text.split('\n')).filter((line) => line !== '');
+  return lists.flatMap((text) => text.split('\n')).filter((line) => line !== '');
 }
 
 /** Removes what is left of a lab without using Quorate, for the end of a failed test. */
