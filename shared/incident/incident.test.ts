@@ -148,7 +148,7 @@ test('what is at risk: the next loss, writes without a copy, and the sides of a 
     risks(
       buildVerdictInput([withReplicaOverrides(activeBackup(['active', 'backup']), { 'node-2': notReplicating })]),
     )[0],
-  ).toBe('No other copy gets the writes of node-1. If it is replaced now, they are lost.');
+  ).toBe('No other replica gets the writes of node-1. If it is replaced now, they are lost.');
   expect(risks(buildVerdictInput([activeBackup(['active', 'active'])]))).toEqual([
     'node-1 and node-2 each accept writes. Only those of one can be kept.',
   ]);

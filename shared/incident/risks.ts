@@ -32,5 +32,5 @@ function listDataRisks(database: DatabaseView): readonly string[] {
   const [leader] = leaders;
   if (leaders.length > 1) return [`${formatList(leaders)} each accept writes. Only those of one can be kept.`];
   if (leader === undefined || members.length < 2 || listFailoverReadyNodes(database).length > 0) return [];
-  return [`No other copy gets the writes of ${leader}. If it is replaced now, they are lost.`];
+  return [`No other replica gets the writes of ${leader}. If it is replaced now, they are lost.`];
 }

@@ -172,7 +172,8 @@
       padding-inline: 10px;
     }
     .counting {
-      width: 240px;
+      width: auto;
+      min-width: 240px;
     }
     button {
       gap: 6px;
