@@ -2,6 +2,7 @@ import type { NodeEvidence } from '../../../shared/model/evidence.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
+import { listDetachedAddresses } from '../../engines/nodes/addresses.ts';
 import { readFileChanges } from './changes/read-file-changes.ts';
 import { buildInterfaceWarning, readDownInterfaces } from './down-interfaces.ts';
 import { EvidencePoll, type EvidenceSource } from './evidence-poll.ts';
@@ -22,7 +23,12 @@ export class LabEvidence {
     const files: EvidenceSource = {
       subject: 'files',
       intervalMs: 10_000,
-      read: (node, signal) => readFileChanges(context.engine, node, context.recipe, signal),
+      read: async (node, signal) => {
+        const { changes, gaps } = await readFileChanges(context.engine, node, context.recipe, signal);
+        // The engine takes the node's own address out of this file when it disconnects the node.
+        const isDisconnected = listDetachedAddresses(node).length > 0;
+        return { changes: changes.filter(({ path }) => !isDisconnected || path !== '/etc/hosts'), gaps };
+      },
     };
     const interfaces: EvidenceSource = {
       subject: 'network interfaces',

@@ -44,7 +44,7 @@ export function withDiskFaults(
   const warnings = [...disks].map(([node, faults]): Warning => ({
     code: 'disk/fault',
     message: `The disk of ${node} ${describeDiskFaults(faults)}.`,
-    ...advise(labName, 'End the fault', { do: 'heal', of: 'disks' }),
+    ...advise(labName, 'Heal disks', { do: 'heal', of: 'disks' }),
     node,
   }));
   return {
