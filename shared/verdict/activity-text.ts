@@ -1,12 +1,19 @@
 import { listFailoverReadyNodes, listReplicatingStandbys } from './activity.ts';
+import { findLostPromotionQuorum } from './manager-quorum.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { hasElections, type ReplicationTraits } from '../model/replication.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { Quorum } from '../model/quorum.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
-/** Says who promotes a replica, e.g. `promotion by hand`. Empty if a majority elects the leader. */
-export function describePromotion(database: DatabaseView): string {
+/**
+ * Says who promotes a replica, e.g. `promotion by hand`, or which quorum a promotion waits for. Empty if a majority
+ * elects the leader.
+ * @param labDatabases all databases of the lab, among which is the quorum of the failover manager
+ */
+export function describePromotion(database: DatabaseView, labDatabases: readonly DatabaseView[] = []): string {
+  const lostQuorum = findLostPromotionQuorum(database, labDatabases);
+  if (lostQuorum !== undefined) return `no promotion until ${lostQuorum.short} has a quorum`;
   return hasElections(database) ? '' : `promotion ${describePromoter(database)}`;
 }
 
@@ -21,7 +28,11 @@ export const describePromoter = (database: DatabaseView): string => `by ${databa
  * - `2 active · split`
  * - `none active · no writes`
  */
-export function describeActivity(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
+export function describeActivity(
+  database: DatabaseView,
+  { state, leaders, canLose }: Quorum,
+  labDatabases: readonly DatabaseView[] = [],
+): string {
   const phrases = getRolePhrases(database);
   const activeText = phrases.formatActiveCount(leaders.length);
   if (state === 'split') return `${activeText} · split`;
@@ -40,7 +51,8 @@ export function describeActivity(database: DatabaseView, { state, leaders, canLo
   // A backup is ready, but the automatic failover would still not keep writes going.
   const cannotFailOver = hasFailoverManager && readyCount > 0 && canLose === 0;
   const backupsText = readyCount === backupCount ? allBackupsText : someBackupsText;
-  const failureText = cannotFailOver ? 'no failover' : describePromotion(database);
+  const lacksQuorum = findLostPromotionQuorum(database, labDatabases) !== undefined;
+  const failureText = cannotFailOver || lacksQuorum ? 'no failover' : describePromotion(database);
   return `${activeText}, ${backupsText} · ${failureText}`;
 }
 

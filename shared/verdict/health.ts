@@ -65,7 +65,7 @@ const unfinishedReasons = {
 export function explainUnhealthy(
   lab: VerdictInput,
   databaseSummaries: readonly StripCell[] = lab.databases.map((database) =>
-    buildStripCell(database, /* now */ 0, /* isUnformed */ false),
+    buildStripCell(database, /* now */ 0, /* isUnformed */ false, lab.databases),
   ),
   obstacles: readonly WriteObstacle[] = listObstacles(listWriteRequirements(lab), /* lostNodes */ []),
 ): string | null {

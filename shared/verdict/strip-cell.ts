@@ -66,8 +66,14 @@ export function describeImpairedServers(cells: readonly StripCell[]): string {
 /**
  * Builds the strip's cell for a database.
  * @param isForming whether a run is still forming the database, so that its missing votes are not a problem
+ * @param labDatabases all databases of the lab, among which is the quorum of the failover manager
  */
-export function buildStripCell(database: DatabaseView, now: Millis, isForming: boolean): StripCell {
+export function buildStripCell(
+  database: DatabaseView,
+  now: Millis,
+  isForming: boolean,
+  labDatabases: readonly DatabaseView[] = [],
+): StripCell {
   const quorum = getQuorum(database);
   const { id, short, title, traits, withoutQuorum } = database;
   return {
@@ -77,8 +83,8 @@ export function buildStripCell(database: DatabaseView, now: Millis, isForming: b
     traits,
     quorum,
     withoutQuorum,
-    statusText: describeDatabaseStatus(database),
-    promotionText: describePromotion(database),
+    statusText: describeDatabaseStatus(database, labDatabases),
+    promotionText: describePromotion(database, labDatabases),
     leaderText: describeLeader(database, quorum, now),
     severityColour: isForming ? 'none' : getCellSeverity(database, quorum),
   };
@@ -109,12 +115,14 @@ export function stopsWrites({ withoutQuorum }: Partial<Pick<StripCell, 'withoutQ
 }
 
 /** Describes a database in two parts, e.g. `3 of 3 voting · can lose 1`, `1 active, 2 backups · promotion by hand`. */
-export function describeDatabaseStatus(database: DatabaseView): string {
+export function describeDatabaseStatus(database: DatabaseView, labDatabases: readonly DatabaseView[] = []): string {
   if (hasNoReplicas(database)) return 'no members · not formed yet';
   const quorum = getQuorum(database);
   const reason = quorum.state === 'lost' ? findQuorumWaitReason(database) : null;
   if (reason !== null) return `waiting for ${reason}`;
-  return quorum.votes || quorum.state === 'unknown' ? describeQuorum(quorum) : describeActivity(database, quorum);
+  return quorum.votes || quorum.state === 'unknown'
+    ? describeQuorum(quorum)
+    : describeActivity(database, quorum, labDatabases);
 }
 
 /**

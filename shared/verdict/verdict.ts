@@ -35,7 +35,7 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   const isChanging = lab.state === 'forming';
   const unformedDatabases = isChanging ? lab.databases.filter(isUnformed) : [];
   const databaseCells = lab.databases.map((database) =>
-    buildStripCell(database, now, unformedDatabases.includes(database)),
+    buildStripCell(database, now, unformedDatabases.includes(database), lab.databases),
   );
   const interruption = findInterruptionHeadline(lab);
   if (interruption !== null)

@@ -102,7 +102,7 @@ function formatInspection(view: LabInspection): string[] {
     ...(linkFaults.length === 0 ? [] : ['', ...formatLinkFaults(linkFaults)]),
     ...view.databases.flatMap((database) => [
       '',
-      ...formatDatabase(database, nonMembers),
+      ...formatDatabase(database, view.databases, nonMembers),
       ...formatClientCheck(database, view),
     ]),
     ...(view.members.length === 0 ? [] : ['', ...formatMembers(view)]),
@@ -143,8 +143,12 @@ function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabV
 }
 
 /** Formats a database and a table of its replicas. @param nonMembers the nodes that are not members of the cluster */
-function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>): string[] {
-  if (!hasElections(database)) return formatNonVotingDatabase(database);
+function formatDatabase(
+  database: DatabaseView,
+  labDatabases: readonly DatabaseView[],
+  nonMembers: ReadonlySet<string>,
+): string[] {
+  if (!hasElections(database)) return formatNonVotingDatabase(database, labDatabases);
   return [
     `${database.title}: ${describeDatabaseStatus(database)}`,
     ...formatTable([
@@ -164,9 +168,9 @@ function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>)
  * Formats a database that has no voting. Each row shows the server that the replica replicates from, its lag, and
  * whether it is in sync.
  */
-function formatNonVotingDatabase(database: DatabaseView): string[] {
+function formatNonVotingDatabase(database: DatabaseView, labDatabases: readonly DatabaseView[]): string[] {
   return [
-    `${database.title}: ${describeDatabaseStatus(database)}`,
+    `${database.title}: ${describeDatabaseStatus(database, labDatabases)}`,
     ...formatTable([
       ['  NODE', 'ROLE', 'FROM', 'BEHIND', 'STATUS'],
       ...database.replicas.map((replica) => {

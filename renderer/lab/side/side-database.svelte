@@ -81,7 +81,11 @@
   );
 </script>
 
-<PanelHead title={database.title} note={describeDatabaseStatus(database)} onClose={() => lab.deselect()} />
+<PanelHead
+  title={database.title}
+  note={describeDatabaseStatus(database, lab.view?.databases)}
+  onClose={() => lab.deselect()}
+/>
 <Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}>
   <LeaderTable databases={[database]} />
 </Section>
