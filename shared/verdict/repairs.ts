@@ -5,6 +5,7 @@ import type { Replica } from '../model/replica.ts';
 import { getQuorum } from './quorum.ts';
 import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
 import { formatRemedyCommand, getRemedyKey, isNodeRemoval, type Remedy } from './remedy.ts';
+import { findAwaitedPrimary } from './monitored-primary.ts';
 import { forecastPromotion } from './promotion-forecast.ts';
 import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } from './second-primary.ts';
 import { computeVerdict } from './verdict.ts';
@@ -161,7 +162,8 @@ function findPromotionCaution(
 /**
  * Returns the remedies that bring back stopped, paused or disconnected members. Members that need the same command
  * share one remedy, so that they return together and the one with the newest data can lead. A member that would return
- * as a second primary gets a separate remedy with a caution.
+ * as a second primary gets a separate remedy with a caution. A primary that its monitors could not replace starts first
+ * and alone, because the others would enable a failover while it starts.
  */
 function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
   // A node that came back now would be turned off by its fencing. The warning about that fencing has its own remedy.
@@ -173,8 +175,11 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
   const managerOfSplitDatabase = lab.databases.find(
     (database) => database.promotedBy !== undefined && getQuorum(database).state === 'split',
   )?.promotedBy;
+  const stoppedNodes = listMembers(({ state }) => state === 'stopped');
+  const awaitedPrimary = findAwaitedPrimary(lab.databases, stoppedNodes)?.node;
   const nodesByCommand = [
-    ['start', listMembers(({ state }) => state === 'stopped')],
+    ['start', stoppedNodes.filter((node) => node === awaitedPrimary)],
+    ['start', stoppedNodes.filter((node) => node !== awaitedPrimary)],
     ['resume', listMembers(({ state }) => state === 'paused')],
     ['reconnect', listMembers((node) => node.cut === true && node.state === 'running')],
   ] as const;

@@ -3,6 +3,7 @@ import { isCutFrom, type Replica } from '../model/replica.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { formatList } from '../text/sentences.ts';
+import { findAwaitedPrimary, findMonitorGroup, wasPrimary } from './monitored-primary.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import { getQuorum } from './quorum.ts';
@@ -50,9 +51,10 @@ export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): bo
 
 /**
  * Checks whether bringing these nodes back together would create a second primary. Returns null if it is safe. There
- * are two risks:
+ * are three risks:
  * - A *replaced primary* returns, although another node has been promoted meanwhile.
  * - *Rival primaries* return together, and each considers itself the primary.
+ * - An *awaited primary* returns while its monitors may be promoting a replica.
  * The safe alternative is to bring back only the nodes without a risk. If there are none, it is to rejoin the first
  * risky node as a follower, or else to kill it.
  * @param actions the recipe's actions
@@ -72,7 +74,8 @@ export function findSecondPrimaryRisk(
   const otherReturningNodes = nodes.filter((node) => !replacedPrimaryRisks.some((risk) => risk.nodes.includes(node)));
   const rivalryRisks = lab.databases.flatMap((database) => findRivalPrimaries(database, otherReturningNodes) ?? []);
   // Rivals are reported for one database only, as is each replaced primary.
-  const risks = [...replacedPrimaryRisks, ...rivalryRisks.slice(0, 1)];
+  const raceRisk = returnAction === 'start' ? findFailoverRace(lab, otherReturningNodes) : null;
+  const risks = [...replacedPrimaryRisks, ...rivalryRisks.slice(0, 1), ...(raceRisk === null ? [] : [raceRisk])];
   const riskyNodes = risks.flatMap((risk) => risk.nodes);
   const [firstRiskyNode] = riskyNodes;
   if (firstRiskyNode === undefined) return null;
@@ -84,11 +87,31 @@ export function findSecondPrimaryRisk(
     nodes: riskyNodes,
     caution: risks.map(({ caution }) => caution).join(' '),
     safeRemedy:
-      safeNodes.length > 0
+      raceRisk?.safeRemedy ??
+      (safeNodes.length > 0
         ? { do: returnAction, nodes: safeNodes }
-        : (findRejoinRemedy(lab, firstRiskyNode, actions) ?? findKillRemedy(lab, firstRiskyNode)),
+        : (findRejoinRemedy(lab, firstRiskyNode, actions) ?? findKillRemedy(lab, firstRiskyNode))),
   };
 }
+
+/**
+ * Returns a risk if the monitors could promote a replica while the primary starts. Nodes that start together come up
+ * seconds apart, so the monitors of the others can restore the quorum and time out on the primary before it responds.
+ */
+function findFailoverRace({ databases }: Lab, nodes: readonly string[]): SecondPrimaryRisk | null {
+  const awaited = findAwaitedPrimary(databases, nodes);
+  if (awaited === undefined || (nodes.length === 1 && !awaited.isFailoverImminent)) return null;
+  const { database, node, isFailoverImminent } = awaited;
+  const { thePrimary, backupNoun } = getRolePhrases(database);
+  return {
+    nodes: [node],
+    caution: `${database.promotedBy} may promote a ${backupNoun} before ${node} is back as ${thePrimary} of ${database.short}. That would be split brain. ${describeLateDemotion(database, node)}`,
+    safeRemedy: isFailoverImminent ? null : { do: 'start', nodes: [node] },
+  };
+}
+
+const describeLateDemotion = ({ promotedBy }: DatabaseView, node: string) =>
+  `${promotedBy} demotes ${node} after some seconds, and the writes that ${node} accepts until then are lost.`;
 
 /** Like {@link findSecondPrimaryRisk}, but for any remedy, including an action that starts a server. */
 export function findRemedySecondPrimaryRisk(lab: Lab, remedy: Remedy, actions: Actions): SecondPrimaryRisk | null {
@@ -156,18 +179,26 @@ function describeReplacedPrimaryRisk(
     resume: state === 'running',
   }[returnAction];
   if (changesNothing) return null;
-  // A failover manager starts every server as a follower. A server that is only resumed or reconnected keeps its role.
+  // A failover manager starts every server as a follower, unless it only monitors them. A server that is only resumed
+  // or reconnected keeps its role.
   const startsAfresh = returnAction !== 'reconnect' && state !== 'paused';
-  if (startsAfresh && database.promotedBy !== undefined) return null;
+  const isDemotedLate =
+    startsAfresh && findMonitorGroup(database, lab.databases) !== undefined && wasPrimary(replica, database);
+  if (startsAfresh && database.promotedBy !== undefined && !isDemotedLate) return null;
   const successors = listSuccessors(replica, database);
-  return successors.length === 0 ? null : formatReplacedPrimaryCaution(database, replica, successors);
+  return successors.length === 0 ? null : formatReplacedPrimaryCaution(database, replica, successors, isDemotedLate);
 }
 
 /**
  * Words the caution about a replaced primary, e.g. "node-1 was the primary of PostgreSQL, and comes back in that role,
  * although node-2 has replaced it. This is split brain.", followed by the consequence.
  */
-function formatReplacedPrimaryCaution(database: DatabaseView, replica: Replica, successors: readonly string[]): string {
+function formatReplacedPrimaryCaution(
+  database: DatabaseView,
+  replica: Replica,
+  successors: readonly string[],
+  isDemotedLate: boolean,
+): string {
   const { node } = replica;
   const { promotedBy: failoverManager, short: databaseName } = database;
   const { thePrimary, formatActiveNodes } = getRolePhrases(database);
@@ -185,7 +216,7 @@ function formatReplacedPrimaryCaution(database: DatabaseView, replica: Replica, 
     failoverManager === undefined
       ? 'Once it is back, clients can write to both, and only the writes of one can be kept.'
       : `${failoverManager} then chooses whose writes are lost. To keep those of ${formatList(successors)}, kill ${node} and start it instead.`;
-  return `${situation}, although ${replacement}. This is split brain. ${consequence}`;
+  return `${situation}, although ${replacement}. This is split brain. ${isDemotedLate ? describeLateDemotion(database, node) : consequence}`;
 }
 
 /**
