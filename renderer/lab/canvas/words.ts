@@ -1,4 +1,4 @@
-import { formatCountWithNoun } from '../../lib/format.ts';
+import { capitaliseFirstLetter, formatCountWithNoun } from '../../lib/format.ts';
 
 /** The texts of the Cluster view about zones, clients and tunnels. */
 export const canvasWords = {
@@ -15,10 +15,12 @@ export const canvasWords = {
     noNodeRuns: 'None of its nodes is running.',
     isUnreachable: (name: string) => `${name} does not respond`,
     noForecast: 'No forecast',
-    needsWrites: 'It appears once clients can write.',
+    needsNormalState: 'It appears once the lab is known to work normally.',
     remainingVotes: (database: string, count: number, total: number, needed: number) =>
       `${database} would keep ${count} of ${formatCountWithNoun(total, 'vote')}, and needs ${needed}.`,
     writesContinue: 'Clients could still write.',
+    primaryStays: (role: string, place: string) => `${capitaliseFirstLetter(role)} is in ${place}.`,
+    noFailover: 'No failover would be possible.',
     promotionByHand: 'No replica is promoted automatically.',
     showHow: 'Show how',
     eachWay: 'each way',

@@ -34,7 +34,9 @@ export const replicationWords = {
       joining: 'still joining',
       notFollowing: 'not following',
     },
-    replicaCount: (count: number) => `${count === 0 ? 'no' : count} ${count > 1 ? 'replicas' : 'replica'}`,
+    /** Counts replicas of any role. Some products only call their standbys replicas, so it says `servers`. */
+    replicaCount: (count: number) => `${count === 0 ? 'no' : count} ${count > 1 ? 'servers' : 'server'}`,
+    followerCount: (count: number) => `${count} ${plural(count, 'replica', 'replicas')}`,
     stoppedCount: (count: number) => `${count} not replicating`,
     confirmingCount: (count: number) => `${count === 0 ? 'none' : count} ${count > 1 ? 'confirm' : 'confirms'} commits`,
     caption: {

@@ -28,7 +28,7 @@ export function bundleLinks(links: readonly DrawnLink[], layout: CanvasLayout): 
 function countLinks(first: DrawnLink, links: readonly DrawnLink[], { group }: NodeBlock): DrawnLink {
   const stoppedCount = links.filter(hasStopped).length;
   const confirmingCount = links.filter(({ synchronous }) => synchronous).length;
-  const labelTitle = words.replicaCount(links.length);
+  const labelTitle = words.followerCount(links.length);
   const detail = stoppedCount > 0 ? words.stoppedCount(stoppedCount) : words.confirmingCount(confirmingCount);
   const stateUnlessUp = stoppedCount === links.length ? 'down' : 'unknown';
   return {

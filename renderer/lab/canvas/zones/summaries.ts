@@ -2,7 +2,9 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { hasElections } from '../../../../shared/model/replication.ts';
 import { listWriteRequirements } from '../../../../shared/verdict/can-write.ts';
+import { listPromotionQuorums } from '../../../../shared/verdict/manager-quorum.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import type { ClientAbility } from '../../../../shared/verdict/side-forecast.ts';
 import { listObstacles } from '../../../../shared/verdict/write-requirements.ts';
 import { forecastGroupLosses, type GroupForecast } from '../../../../shared/verdict/zones.ts';
@@ -47,14 +49,11 @@ export function describeGroupLosses(
     if (view.nodes.every((node) => node[key] !== name || node.state === 'unreachable'))
       return { mark: 'todo', text: words.isUnreachable(name), reason: '' };
     if (isDown) return { mark: 'danger', text: words.isDown(name), reason: words.noNodeRuns };
-    if (!canWriteNow) return { mark: 'todo', text: words.noForecast, reason: words.needsWrites };
+    if (!canWriteNow) return { mark: 'todo', text: words.noForecast, reason: words.needsNormalState };
     const certain = obstacles.filter(({ isUncertain }) => isUncertain !== true);
     const obstacle = certain.find(({ database }) => database === drawn.id) ?? certain[0] ?? obstacles[0];
-    if (obstacle === undefined) {
-      const database = findVotingDatabase(view, drawn);
-      const reason = database === undefined ? words.writesContinue : describeRemainingVotes(database, nodes);
-      return { mark: 'ok', text: words.canLose(name), reason };
-    }
+    if (obstacle === undefined)
+      return { mark: 'ok', text: words.canLose(name), reason: explainSurvival(view, drawn, key, nodes) };
     const why = obstacle.cause === 'by-hand' ? words.promotionByHand : `${obstacle.why}.`;
     const outvoted = view.databases.find(({ id }) => id === obstacle.database && obstacle.cause === 'no-quorum');
     return {
@@ -64,6 +63,26 @@ export function describeGroupLosses(
     };
   };
   return new Map(forecastGroupLosses(view, key, requirements).map((group) => [group.name, describe(group)]));
+}
+
+/** Says why writes survive the loss of some nodes. The votes are only the reason if enough of them remain. */
+function explainSurvival(
+  view: LabView,
+  drawn: DatabaseView,
+  key: 'zone' | 'host',
+  lostNodes: readonly string[],
+): string {
+  const votingDatabase = findVotingDatabase(view, drawn);
+  if (votingDatabase === undefined) return words.writesContinue;
+  const { voting, needed } = getTally(votingDatabase);
+  if (voting.filter((node) => !lostNodes.includes(node)).length >= needed)
+    return describeRemainingVotes(votingDatabase, lostNodes);
+  const managed = view.databases.find((one) => listPromotionQuorums(one, view.databases).includes(votingDatabase));
+  if (managed === undefined) return words.writesContinue;
+  const place = view.nodes.find(({ name }) => name === getTally(managed).leader)?.[key];
+  const survival =
+    place === undefined ? words.writesContinue : words.primaryStays(getRolePhrases(managed).thePrimary, place);
+  return `${survival} ${words.noFailover}`;
 }
 
 function describeRemainingVotes(database: DatabaseView, lostNodes: readonly string[]): string {
