@@ -251,6 +251,7 @@ test.for<[ReplicationStatus['state'], why: string, primary: Partial<Replica>, ow
   ['outOfSync', 'it is disconnected', {}, { cut: true }],
   ['outOfSync', 'it has no source', {}, syncFrom(null, { unset: true })],
   ['outOfSync', 'its link to node-1 is cut', {}, { ...syncFrom(null), cutFrom: ['node-1'] }],
+  ['outOfSync', 'no connection to a source', {}, syncFrom(null, { from: '', connected: false })],
   ['outOfSync', 'no connection to tcp:virtual', {}, syncFrom(null, { connected: false })],
   ['outOfSync', 'no server is active', { cut: true }, syncFrom(null)],
   ['unknown', 'waiting for node-1', { ...hanging, asking: true }, {}],

@@ -51,7 +51,9 @@ export function getReplicationStatus(
   if (sourceProblem !== null) return sourceProblem;
   const { connected: isConnected, from: sourceAddress, behind: missingRows } = sync;
   if (isConnected === null) return { state: 'unknown', reason: 'its connection is unknown' };
-  if (!isConnected) return outOfSync(`no connection to ${directSource?.node ?? sourceAddress}`);
+  // A standby that is not connected may name no source, and its address is then empty.
+  const sourceName = directSource?.node ?? (sourceAddress === '' ? 'a source' : sourceAddress);
+  if (!isConnected) return outOfSync(`no connection to ${sourceName}`);
   return missingRows === null || missingRows === 0
     ? { state: 'follows', reason: '' }
     : { state: 'behind', reason: `${missingRows} ${missingRows === 1 ? 'row' : 'rows'} behind` };

@@ -58,7 +58,7 @@ export class LagDetector {
       const keepsUp = previousGoal === undefined ? !isBehindGoal : index >= previousGoal.index;
       if (isLagging || keepsUp) this.#decidedNodes.add(node);
       if (!isLagging) return replica;
-      const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader}`;
+      const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader} in ${database.short}`;
       return { ...replica, impaired: { cause: 'behind', message } };
     });
     this.#leader = leader;
