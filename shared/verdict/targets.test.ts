@@ -24,6 +24,19 @@ it('resolves zones and nodes in the order of the arguments', () => {
   ]);
 });
 
+it.each([
+  ['rack_a', 'Rack_A'],
+  ['RACK-A', 'Rack_A'],
+  ['racka', 'Rack_A'],
+  ['Node_2', 'node-2'],
+  ['rack-c', undefined],
+])('for the unknown target %s, suggests %s', (word, suggestion) => {
+  const start = suggestion === undefined ? 'It has' : `Did you mean ${suggestion}\\? It has`;
+  expect(() => resolveTargets(labWith('Rack_A', 'rack-b'), [word])).toThrow(
+    expect.objectContaining({ fix: expect.stringMatching(`^${start}`) }),
+  );
+});
+
 it('prefers a node or role to a zone that was given its name by hand', () => {
   expect(expandZones(labWith('node-2', 'leader'), ['node-2', 'leader'])).toEqual(['node-2', 'leader']);
 });

@@ -54,12 +54,19 @@ export function assertKnownTargets(lab: LabNames & { readonly name: string }, wo
   if (unknownWord === undefined) return;
   const error = createUnknownNodeError(lab, unknownWord);
   const zones = listZones(lab.nodes).map(({ name }) => name);
-  if (zones.length === 0) throw error;
-  throw new LabError(error.code, error.message, {
-    field: 'node',
-    fix: `${error.fix} Its zones are ${zones.join(', ')}.`,
-  });
+  const intendedName = [...zones, ...lab.nodes.map(({ name }) => name)].find(
+    (name) => simplifyName(name) === simplifyName(unknownWord),
+  );
+  const suggestion = intendedName === undefined ? '' : `Did you mean ${intendedName}? `;
+  const zoneList = zones.length === 0 ? '' : ` Its zones are ${zones.join(', ')}.`;
+  throw new LabError(error.code, error.message, { field: 'node', fix: `${suggestion}${error.fix}${zoneList}` });
 }
+
+/**
+ * Drops the case and the punctuation of a name. A name that differs in more, as `rack-b` does from `rack-c`, is another
+ * target, and must not be suggested for a command that kills it.
+ */
+const simplifyName = (name: string) => name.toLowerCase().replaceAll(/[._-]/g, '');
 
 /**
  * Resolves all targets of one command, and returns them in their order. `follower` is a node outside the named zones.

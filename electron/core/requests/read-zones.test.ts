@@ -22,6 +22,11 @@ it('stores nothing for a lab without zones', () => {
 
 it.each<[Partial<RequestInput>, string]>([
   [{ zones: '' }, 'No zone is named.'],
+  [{ zones: 'a,,b' }, 'Entry 2 of the zones has no name.'],
+  [{ zones: ',a,b' }, 'Entry 1 of the zones has no name.'],
+  [{ zones: 'a,b,' }, 'Entry 3 of the zones has no name.'],
+  [{ zones: 'a=1, ,b=2' }, 'Entry 2 of the zones has no name.'],
+  [{ zones: ['a', '', 'b'] }, 'Entry 2 of the zones has no name.'],
   [{ zones: 'east=2,west=1', nodes: 5 }, 'The zones have 3 nodes, but `nodes` is 5.'],
   [{ zones: 'east=2,east=1' }, 'The zone east is named twice.'],
   [{ zones: 'east=2,west' }, 'The zone west has no number of nodes.'],

@@ -24,7 +24,14 @@ const createZonesError = (message: string, fix: string) =>
  */
 export function readZones(input: NonNullable<RequestInput['zones']>, recipe: ZoneRules): readonly string[] {
   const entries = listEntries(input);
-  if (entries.length === 0) throw createZonesError('No zone is named.', syntaxFix);
+  if (entries.every(isBlank)) throw createZonesError('No zone is named.', syntaxFix);
+  // An entry can stand for a node, so skipping a blank one would change the size of the lab.
+  const blankIndex = entries.findIndex(isBlank);
+  if (blankIndex >= 0)
+    throw createZonesError(
+      `Entry ${blankIndex + 1} of the zones has no name.`,
+      `Name the zone, or remove the entry. For a node in no zone, write \`${noZone}\`.`,
+    );
   const names = entries.map(([name]) => requireZoneName(name, recipe, 'zones'));
   const { max } = getNodeLimits(recipe);
   const zones = entries.every(([, size]) => size === undefined) ? names : expandSizes(entries, max);
@@ -35,16 +42,16 @@ export function readZones(input: NonNullable<RequestInput['zones']>, recipe: Zon
   );
 }
 
+const isBlank = ([name, size]: ZoneSize) => name === '' && size === undefined;
+
 function listEntries(input: NonNullable<RequestInput['zones']>): readonly ZoneSize[] {
   if (Array.isArray(input)) return input.map((name: string) => [name, undefined]);
   if (typeof input !== 'string') return Object.entries(input);
-  return input
-    .split(',')
-    .filter((entry) => entry.trim() !== '')
-    .map((entry) => {
-      const [name = '', ...size] = entry.split('=');
-      return [name.trim(), size.length === 0 ? undefined : size.join('=').trim()];
-    });
+  // After sizes, a final comma cannot stand for another node.
+  return (input.includes('=') ? input.trimEnd().replace(/,$/, '') : input).split(',').map((entry) => {
+    const [name = '', ...size] = entry.split('=');
+    return [name.trim(), size.length === 0 ? undefined : size.join('=').trim()];
+  });
 }
 
 function expandSizes(entries: readonly ZoneSize[], max: number): readonly string[] {
