@@ -6,13 +6,16 @@ import { listFailoverReadyNodes } from '../verdict/activity.ts';
 import { canWrite } from '../verdict/can-write.ts';
 import type { VerdictInput, Verdict } from '../verdict/verdict-types.ts';
 import { getQuorum } from '../verdict/quorum.ts';
+import { getRolePhrases } from '../verdict/role-phrases.ts';
 
 /**
  * Lists what can still go wrong in a lab that has a fault, a sentence each: first the risks to the data, then the risk
- * that writes stop.
+ * that writes stop. A split brain is left out if a warning reports it, since it is then a fault of the incident.
  */
 export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNodes }: Verdict): readonly string[] {
-  const dataRiskSentences = lab.databases.filter((one) => !hasElections(one)).flatMap(listDataRisks);
+  const dataRiskSentences = lab.databases
+    .filter((one) => !hasElections(one) && !hasSplitWarning(lab, one))
+    .flatMap(listDataRisks);
   const essentialNodes = lab.nodes
     .filter(({ state, cut, outside: isNonMember }) => state === 'running' && cut !== true && isNonMember !== true)
     .map(({ name }) => name)
@@ -24,6 +27,17 @@ export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNod
     ...new Set(dataRiskSentences),
     ...(isFragile ? [`Writes can stop if ${formatNodeList(essentialNodes, 'or')} fails.`] : []),
   ];
+}
+
+const hasSplitWarning = ({ warnings = [] }: VerdictInput, { id }: DatabaseView) =>
+  warnings.some(({ code, database = id }) => code === 'database/split' && database === id);
+
+/** Says what a split brain means for writes, without repeating its warning. Null unless a warning reports one. */
+export function describeSplitEffect(lab: VerdictInput): string | null {
+  const database = lab.databases.find((one) => getQuorum(one).state === 'split' && hasSplitWarning(lab, one));
+  if (database === undefined) return null;
+  const others = getQuorum(database).leaders.length > 2 ? 'others' : 'other';
+  return `Writes to one ${getRolePhrases(database).activeNoun} do not reach the ${others}`;
 }
 
 /** Describes the risk to a database without elections: split brain, or a primary that no standby could replace. */

@@ -68,8 +68,14 @@ export function formatWarningTitle(warning: Warning): string {
   return sentence.length <= maxTitleLength ? sentence : sentence.replace(/([:;]|, (so|because|but)) .*/s, '');
 }
 
-/** Returns a warning's message without its first sentence if that is the card's title. The result can be empty. */
+/**
+ * Returns a warning's message without the card's title, if that is its first sentence or introduces the primaries of a
+ * split brain. The result can be empty.
+ */
 export function omitTitle(warning: Warning, title: string): string {
+  const introduction = `${title}: `;
+  if (warning.code === 'database/split' && warning.message.startsWith(introduction))
+    return warning.message.slice(introduction.length);
   const sentence = getFirstSentence(warning);
   return sentence.replaceAll('`', '') === title ? warning.message.slice(sentence.length + 1).trim() : warning.message;
 }

@@ -1,4 +1,4 @@
-import { listIncidentRisks } from '../../../shared/incident/risks.ts';
+import { describeSplitEffect, listIncidentRisks } from '../../../shared/incident/risks.ts';
 import { getWriteEffect, listNodesCutFromLeader } from '../../../shared/incident/write-effect.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { WritingView } from '../../../shared/model/writing.ts';
@@ -30,6 +30,8 @@ export function describePresent(
     text: verdict.text === title && verdict.detail !== '' ? verdict.detail : verdict.text,
     risks,
   };
+  const splitEffect = isInterrupted || getWriteEffect(view) !== 'split' ? null : describeSplitEffect(view);
+  if (splitEffect !== null) return { ...state, text: splitEffect };
   if (isInterrupted || !['ok', 'warn'].includes(verdict.mark) || getWriteEffect(view) !== 'possible') return state;
   const cutOffNodes = listNodesCutFromLeader(view);
   if (cutOffNodes.length > 0) return { ...state, text: words.cannotWriteFrom(formatNodeList(cutOffNodes)) };

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { omitTitle } from '../../../shared/incident/warning-text.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import { buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
+import { describePresent } from './present.ts';
+
+const message = 'OVN NB is split: node-1 and node-2 accept writes.';
+const split: Warning = { code: 'database/split', message, database: 'nb' };
+
+it.each([
+  ['OVN NB is split', 'node-1 and node-2 accept writes.'],
+  ['2 faults at once', message],
+])('states a split once under the title %s', (title, faultText) => {
+  const view = buildViewWithLinkFaults([activeBackup(['active', 'active'])], [], { warnings: [split] });
+  expect(describePresent(view, { verdict: computeVerdict(view, view.at), title }, null)).toEqual({
+    mark: 'danger',
+    text: 'Writes to one active copy do not reach the other',
+    risks: [],
+  });
+  expect(omitTitle(split, title)).toBe(faultText);
+});
