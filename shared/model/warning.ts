@@ -1,6 +1,9 @@
 import type { WarningCode } from './warning-codes.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
+/** What a node recovers from: the end of faults of its `links`, its `start`, or its `return` from a pause or a cut. */
+export type RecoveryCause = 'links' | 'start' | 'return';
+
 /** A warning for the user. */
 export interface Warning extends Advice {
   /** Names the cause, for scripts, e.g. `database/no-quorum`. */
@@ -30,6 +33,10 @@ export interface Warning extends Advice {
    * name of its network. The default is the lab's first network.
    */
   readonly path?: { readonly network?: string; readonly nodes: readonly string[] };
+  /** Set if a fault of `node` ended a moment ago, and no other cause of the warning is known. */
+  readonly recoversFrom?: RecoveryCause;
+  /** The unresponsive nodes for which a program waits until it times out. The warning follows from their faults. */
+  readonly waitsFor?: readonly string[];
   /**
    * Marks a warning about something that neither clients nor the cluster's redundancy depend on, e.g. a failed backup
    * job. It is shown with its advice, but leaves the lab healthy, and sets neither the headline nor a repair.

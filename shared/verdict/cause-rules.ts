@@ -56,6 +56,17 @@ const absentNode: CauseRule = (warning, { absences }) => {
 const statedByProduct: CauseRule = ({ followsFrom }) =>
   followsFrom === undefined ? null : (cause) => refersTo(followsFrom, cause);
 
+/** A program that waits for a node is held up by that node's absence, its server's fault, or a cut of its links. */
+const awaitedNode: CauseRule = (warning, lab) => {
+  const { waitsFor } = warning;
+  if (waitsFor === undefined) return null;
+  const isCut = listReplicas(warning, lab).some(
+    ({ node, cutFrom }) => waitsFor.includes(node) && cutFrom !== undefined,
+  );
+  return (cause) =>
+    waitsFor.some((node) => isServerFault(cause, node, warning, lab)) || (isCut && cause.code === 'link/cut');
+};
+
 /** Whether a replica is known to use another of its node's addresses than those of an interface that is down. */
 function usesOtherInterface({ node, address }: Replica, { lostAddresses = [] }: Warning, lab: CauseContext): boolean {
   const words = address?.split(/[^\d.]+/) ?? [];
@@ -250,6 +261,7 @@ const upstreamServer: CauseRule = (warning, lab) => {
 export const causeRules: readonly CauseRule[] = [
   absentNode,
   statedByProduct,
+  awaitedNode,
   downInterface,
   downInterfaceOnPath,
   stoppedByManager,

@@ -98,7 +98,8 @@ export function withRootCauses<Lab extends WarnedLab & { readonly warnings: read
     if (rootCause === undefined || !lab.warnings.includes(rootCause)) return omitKeys(warning, 'followsFrom');
     const linked = { ...warning, followsFrom: toReference(rootCause) };
     const hasAdvice = warning.isCauseUnknown !== true || warning.remedies !== undefined;
-    return hasAdvice && keepsAdvice(warning, rootCause)
+    const onlyAdvisesWaiting = warning.waitsFor !== undefined && warning.remedies === undefined;
+    return hasAdvice && (onlyAdvisesWaiting || keepsAdvice(warning, rootCause))
       ? linked
       : omitKeys(linked, 'fix', 'remedies', 'isCauseUnknown');
   });

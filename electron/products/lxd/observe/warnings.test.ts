@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { buildLxdEvidence } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
+import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
+import { analyseFaults } from '../../../../shared/incident/faults.ts';
+import { buildAbsenceWarnings, withRootCauses } from '../../../../shared/verdict/root-causes.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
 import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
@@ -100,6 +103,22 @@ describe('the warnings of LXD', () => {
     expect(after(3000, { members: null })).toMatchObject([
       { code: 'database/api-silent', message: "LXD's API does not respond, although node-1 leads the database." },
     ]);
+  });
+
+  test.each([
+    ['gone', 'stopped'],
+    ['paused', 'paused'],
+  ] as const)('put a silent API down to a member that is %s, and still advise waiting', (kind, state) => {
+    const degraded = dqlite(['up', 'up', kind]);
+    const base = buildViewWithLinkFaults([degraded], []);
+    const nodes = base.nodes.map((node) => (node.name === 'node-3' ? { ...node, state } : node));
+    const warnings = [
+      ...after(3000, { database: degraded, members: null }),
+      ...buildAbsenceWarnings({ ...base, nodes }).map(({ warning }) => warning),
+    ];
+    const { faults, explainedWarnings } = analyseFaults(withRootCauses({ ...base, nodes, warnings }), []);
+    expect(faults.map(({ key }) => key)).toEqual(['node node-3']);
+    expect(explainedWarnings).toMatchObject([{ code: 'database/api-silent', fix: expect.stringMatching(/^Wait/) }]);
   });
 
   test('quote what a member reports about its clock', () => {

@@ -105,15 +105,19 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
  * Advises waiting if a member is unresponsive or cut, because the API then recovers by itself. Otherwise explains the
  * error.
  */
-function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarningFacts, leader: string): Advice {
+function adviseOnUnresponsiveApi(
+  { lab, database, evidence, apiError }: LxdWarningFacts,
+  leader: string,
+): Advice & Pick<Warning, 'waitsFor'> {
   const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
-  const hasVanishedMember = database.replicas.some(
-    ({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true),
-  );
-  if (!hasVanishedMember)
+  const vanishedNodes = database.replicas
+    .filter(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true))
+    .map(({ node }) => node);
+  if (vanishedNodes.length === 0)
     return explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));
   return {
     fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
+    waitsFor: vanishedNodes,
     ...(quote === null ? {} : { quote }),
   };
 }
