@@ -52,3 +52,6 @@ export async function readLastLogLines(
   const text = await readNodeFileTail(sockets, log.path, log.owner);
   return text === null ? null : parseLogLines(text, log, { node, previousLine: null, modifiedAt: Date.now() });
 }
+
+/** Whether a log line names the table, rows or projects that Quorate's test clients write to. */
+export const isAboutTestData = (text: string): boolean => /\bquorate[_-]canary/.test(text);

@@ -3,6 +3,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { getLineKind, getLineTraits } from './line-kind.ts';
+import { canExplainProblem } from './unrelated-quotes.ts';
 
 /** The weight of a failure that is more than a complaint about a connection; see `LineTraits.weight`. */
 const minWeight = 2.5;
@@ -35,8 +36,8 @@ export class SuppliedQuotes {
 function findBetterLine(warning: Warning, { evidence = [], nodes, at }: LabView): NewLogLine | undefined {
   const { node, quote, message, isCauseUnknown, informational, peers } = warning;
   // What a client was told is what the warning is about.
-  if (isCauseUnknown !== true || informational === true || (quote !== undefined && quote.log === undefined))
-    return undefined;
+  const isClientError = quote !== undefined && quote.log === undefined;
+  if (node === undefined || isCauseUnknown !== true || informational === true || isClientError) return undefined;
   const mentions = (text: string, word: string) => text.split(/[^\w.-]+|\.(?!\d)/).includes(word);
   const isAboutOthers = ({ text }: NewLogLine) => {
     const named = nodes.filter(({ addresses }) => addresses.some(({ address }) => mentions(text, address)));
@@ -45,9 +46,11 @@ function findBetterLine(warning: Warning, { evidence = [], nodes, at }: LabView)
   // A program that cannot connect keeps trying, so the line with its reason recurs.
   const isPast = ({ hasEnded, lastAt }: NewLogLine) =>
     hasEnded === true || (peers !== undefined && at - lastAt > maxRetryGapMs);
+  const canExplain = ({ text, file, lastAt }: NewLogLine) =>
+    canExplainProblem({ node, text, log: { file, at: lastAt } }, nodes);
   const line = evidence
     .find((one) => one.node === node)
-    ?.newLogLines.find((one) => !isAboutOthers(one) && !isPast(one));
+    ?.newLogLines.find((one) => !isAboutOthers(one) && !isPast(one) && canExplain(one));
   if (line === undefined || weigh(line.text, line.level) < minWeight) return undefined;
   return quote === undefined || weigh(line.text, line.level) > weigh(quote.text, 'error') ? line : undefined;
 }

@@ -4,7 +4,7 @@ import type { Quote } from '../../../../shared/model/quote.ts';
 import { findCauseLineIndex } from '../../../../shared/text/cause-line.ts';
 import { containsPattern } from '../../../../shared/text/matches.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { quoteLogLine, adviseUnknownCause } from '../../recipes/causes.ts';
+import { quoteLogLine, adviseUnknownCause, isAboutTestData } from '../../recipes/causes.ts';
 import { simplifyJsonLine } from '../../recipes/log-file.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { startServicesId, type FileCause, type RecipeFile } from '../format/recipe-file.ts';
@@ -155,7 +155,8 @@ export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
   return line === undefined ? null : simplifyJsonQuote(quoteLogLine(line));
 }
 
-const findLastError = (lines: readonly LogLine[]) => lines.findLast(({ level }) => level === 'error');
+const findLastError = (lines: readonly LogLine[]) =>
+  lines.findLast(({ level, text }) => level === 'error' && !isAboutTestData(text));
 
 /**
  * Finds the line that says why a service has exited: the last error among its final lines. Without an error, it is the
