@@ -142,7 +142,9 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
 /** Whether a fault is a fencing, or has only symptoms and effects, so it may be left over from another fault. */
 export const isAftermath = ({ kind, warnings, fencer }: IncidentFault): boolean =>
   fencer !== undefined ||
-  (kind === 'warning' && warnings.every((warning) => isLinkSymptom(warning) || isEffectWarning(warning)));
+  (kind === 'warning' && warnings.every((one) => isRecovering(one) || isLinkSymptom(one) || isEffectWarning(one)));
+
+const isRecovering = ({ recoversFrom }: Warning) => recoversFrom !== undefined;
 
 /**
  * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`). Returns null if
@@ -290,29 +292,49 @@ function describeCutTopology(lab: FaultInput): string | null {
   return isComplex && !hasOtherCuts ? summariseLinkOverview({ ...overview, otherFaults: [] }) : null;
 }
 
-/** Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. */
+/**
+ * Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. All nodes
+ * that only recover from an earlier fault are one fault together.
+ */
 function buildWarningFaults(
   warnings: readonly Warning[],
   { databases }: FaultInput,
   events: readonly LabEvent[],
 ): readonly IncidentFault[] {
   const getKey = ({ node, code }: Warning) => `warning ${node ?? code}`;
-  return groupBy(warnings, getKey).map((causes) => {
-    const [first] = causes;
-    const { node, code } = first;
-    const database = databases.find(({ id }) => id === first.database);
-    const summary = summariseWarning(first, databases);
-    return {
-      key: getKey(first),
-      kind: 'warning',
-      nodes: node === undefined ? [] : [node],
-      stateText: summary ?? formatWarningTitle(first),
-      eventText: summary ?? getFirstSentence(first),
-      at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
-      warnings: causes,
-      ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
-    };
-  });
+  const groups = groupBy(warnings, getKey);
+  const recoveries = groups.filter((group) => group.every(isRecovering));
+  const faults = groups
+    .filter((group) => !recoveries.includes(group))
+    .map((causes): IncidentFault => {
+      const [first] = causes;
+      const { node, code } = first;
+      const database = databases.find(({ id }) => id === first.database);
+      const summary = summariseWarning(first, databases);
+      return {
+        key: getKey(first),
+        kind: 'warning',
+        nodes: node === undefined ? [] : [node],
+        stateText: summary ?? formatWarningTitle(first),
+        eventText: summary ?? getFirstSentence(first),
+        at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
+        warnings: causes,
+        ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
+      };
+    });
+  return recoveries.length === 0 ? faults : [...faults, buildRecoveryFault(recoveries.flat())];
+}
+
+/** Builds the one fault of all nodes that recover. It has no time, since it is only the rest of an earlier fault. */
+function buildRecoveryFault(warnings: readonly Warning[]): IncidentFault {
+  const nodes = [...new Set(warnings.flatMap(({ node }) => node ?? []))].toSorted((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
+  const state = warnings.every(({ recoversFrom }) => recoversFrom === 'start')
+    ? `${plural(nodes.length, 'is', 'are')} starting`
+    : `${plural(nodes.length, 'has', 'have')} not recovered yet`;
+  const text = `${formatNodeList(nodes)} ${state}`;
+  return { key: 'recovery', kind: 'warning', nodes, stateText: text, eventText: text, at: null, warnings };
 }
 
 /** Returns when the server of a warning stopped responding, or null if the present recording does not show that. */

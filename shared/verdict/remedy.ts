@@ -211,7 +211,7 @@ export interface Advice {
   readonly remedies?: readonly Remedy[];
   /** The error that shows the cause. */
   readonly quote?: Quote;
-  /** Set if `fix` says that the cause is not known. */
+  /** Set if the cause is not known, so that any remedy is a guess. */
   readonly isCauseUnknown?: true;
 }
 

@@ -4,10 +4,10 @@ import { withRootCauses } from '../../../shared/verdict/root-causes.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Suspension } from '../../lib/suspensions.ts';
 import { deriveLabSubnets } from '../../engines/subnets.ts';
+import { withoutUnrelatedQuotes } from '../evidence/logs/unrelated-quotes.ts';
 import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
 import { FormerMembers } from './former-members.ts';
-import { HealedLinks } from './healed-links.ts';
 import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
 import { InterruptionMask } from './interruption-mask.ts';
@@ -18,6 +18,7 @@ import { addLostContainerWarnings } from './lost-containers.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
+import { RecoveringNodes } from './recovering-nodes.ts';
 import { withReplacementAdvice } from './replacement-advice.ts';
 import { StartAfterRestart } from './start-after-restart.ts';
 
@@ -52,8 +53,8 @@ export class LabViewBuilder {
   #initialOutages = new InitialOutageTracker();
   /** Remembers which nodes have been members. If such a node is no member now, it was removed on purpose. */
   #formerMembers = new FormerMembers();
-  /** Remembers recent link faults, to explain the warnings that outlast them. */
-  readonly #healedLinks = new HealedLinks();
+  /** Remembers the faults that have just ended, to explain the warnings that outlast them. */
+  #recoveringNodes = new RecoveringNodes();
   /** Keeps the error texts that warnings quote from changing with each poll. */
   readonly #quotes = new QuoteStabiliser();
   /** Names sleep, overload or a restart of the engine in place of the faults that they seem to be. */
@@ -109,7 +110,7 @@ export class LabViewBuilder {
       now: now(),
     });
     const withOpenRunWarning = observers?.openRunWatch?.annotateView(baseView) ?? baseView;
-    const view = this.#healedLinks.explainWarnings(withOpenRunWarning);
+    const view = this.#recoveringNodes.explainWarnings(withoutUnrelatedQuotes(withOpenRunWarning));
     const networkRoles = networks.map(({ role }) => role);
     // The warning about a deleted container offers to create it again. That needs the lab's subnets, and the node's
     // data in volumes. Only recipes with `upgrade` store their data there.
@@ -175,6 +176,7 @@ export class LabViewBuilder {
     this.#start.end();
     this.#initialOutages = new InitialOutageTracker();
     this.#formerMembers = new FormerMembers();
+    this.#recoveringNodes = new RecoveringNodes();
   }
 
   /**

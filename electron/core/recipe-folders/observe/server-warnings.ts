@@ -228,6 +228,8 @@ function diagnoseScriptFailure(
       ? `If the server hangs, restart it: ${quoteRemedy(lab, restartRemedy)}. To see what the script says: ${quoteRemedy(lab, runStatusScript)}`
       : `Either the server does not respond, or the script has a mistake. To run it: ${quoteRemedy(lab, runStatusScript)}`,
     remedies: advisesRestart ? [restartRemedy, runStatusScript] : [runStatusScript],
+    // Otherwise the script itself is the likely cause.
+    ...(scriptWorksElsewhere && { isCauseUnknown: true }),
     ...(quote === null ? {} : { quote }),
   };
 }

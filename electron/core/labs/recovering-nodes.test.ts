@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import { analyseFaults, formatFaultsTitle, isAftermath } from '../../../shared/incident/faults.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { buildViewWithLinkFaults, linkFaultBetween, partitionFaults } from '../../../test/fakes/shared/linked.ts';
+import { cluster } from '../../../test/fakes/shared/replicas.ts';
+import { adviseUnknownCause } from '../recipes/causes.ts';
+import { RecoveringNodes } from './recovering-nodes.ts';
+
+const healthy = [cluster(['up', 'up', 'up', 'up', 'up'])];
+const degraded = [cluster(['up', 'up', 'up', 'silent', 'silent'])];
+const unknown = adviseUnknownCause();
+const unreachable = (node: string): Warning => ({ code: 'replica/unreachable', message: '', ...unknown, node });
+const stopped = (node: string): Warning => ({
+  code: 'status/stopped',
+  message: `OVN NB is stopped on ${node}, although the service db runs.`,
+  ...unknown,
+  remedies: [{ do: 'replace-member', node }],
+  database: 'nb',
+  node,
+});
+
+/** The nodes have run since time 0, so the tests begin long after that. */
+const start = 1_000_000;
+
+/** Builds a view `ms` after `start`, in which node-4 and node-5 have these fields. */
+function viewAt(
+  ms: number,
+  warnings: readonly Warning[],
+  fields: Partial<NodeView> = {},
+  databases = degraded,
+): LabView {
+  const view = buildViewWithLinkFaults(databases, []);
+  const nodes = view.nodes.map((node, index) => (index < 3 ? node : { ...node, ...fields }));
+  return { ...view, nodes, warnings, at: start + ms };
+}
+
+const getTitle = (view: LabView) => formatFaultsTitle(analyseFaults(view, []).faults, view.nodes);
+
+function afterPartition(): RecoveringNodes {
+  const nodes = new RecoveringNodes();
+  nodes.explainWarnings({ ...buildViewWithLinkFaults(healthy, partitionFaults([1, 2, 3], [4, 5])), at: start });
+  return nodes;
+}
+
+function afterKill(): RecoveringNodes {
+  const nodes = new RecoveringNodes();
+  nodes.explainWarnings(viewAt(0, [], { state: 'stopped' }));
+  return nodes;
+}
+
+it('knows the cause of what a healed link leaves behind, but not forever', () => {
+  const nodes = new RecoveringNodes();
+  const warnings = ['node-2', 'node-3'].map(unreachable);
+  const fixesAt = (ms: number) =>
+    nodes.explainWarnings(viewAt(ms, warnings, {}, healthy)).warnings.map(({ fix }) => fix);
+  const cut = nodes.explainWarnings({
+    ...buildViewWithLinkFaults(healthy, linkFaultBetween(1, 2)),
+    warnings,
+    at: start,
+  });
+  expect(cut.warnings[0]?.fix, 'while the link is still cut').toBe(unknown.fix);
+  expect(fixesAt(1000)).toEqual([expect.stringContaining('until a moment ago'), unknown.fix]);
+  expect(fixesAt(70_000)).toEqual([unknown.fix, unknown.fix]);
+});
+
+it('tells the nodes that recover from a partition as one aftermath, and replaces none', () => {
+  const view = afterPartition().explainWarnings(viewAt(12_000, [stopped('node-4'), unreachable('node-5')]));
+  expect(getTitle(view)).toBe('node-4 and node-5 have not recovered yet');
+  expect(analyseFaults(view, []).faults.map(isAftermath)).toEqual([true]);
+  expect(view.warnings.flatMap(({ remedies = [] }) => remedies)).toEqual([]);
+});
+
+it('tells servers as starting after the start of their nodes, and as failed a minute later', () => {
+  const warnings = [stopped('node-4'), stopped('node-5')];
+  // A process that has not seen the nodes down goes by the time of their start.
+  for (const nodes of [afterKill(), new RecoveringNodes()]) {
+    const view = nodes.explainWarnings(viewAt(20_000, warnings, { since: start }));
+    expect(getTitle(view)).toBe('node-4 and node-5 are starting');
+    expect(view.warnings[0]?.message).toBe('OVN NB has not come up on node-4 yet.');
+    expect(nodes.explainWarnings(viewAt(61_000, warnings, { since: start })).warnings).toEqual(warnings);
+  }
+});
+
+it('counts from the return of a node, even if the lab was not observed until then', () => {
+  const view = afterKill().explainWarnings(viewAt(200_000, [unreachable('node-4')], { since: start + 190_000 }));
+  expect(view.warnings[0]?.recoversFrom).toBe('start');
+});
+
+it('excuses neither a crash nor a known cause', () => {
+  const warnings: Warning[] = [
+    { ...stopped('node-4'), code: 'replica/crashing' },
+    { code: 'status/stopped', message: '', fix: 'Its configuration has a mistake.', node: 'node-5' },
+  ];
+  const view = afterKill().explainWarnings(viewAt(5000, warnings, { since: start }));
+  expect([view.warnings, getTitle(view)]).toEqual([warnings, '2 faults at once']);
+});
+
+it('takes a failure for a new fault once the lab has been healthy again', () => {
+  for (const nodes of [afterKill(), afterPartition()]) {
+    nodes.explainWarnings(viewAt(5000, [], { since: start }, healthy));
+    expect(nodes.explainWarnings(viewAt(9000, [stopped('node-4')], { since: start })).warnings).toEqual([
+      stopped('node-4'),
+    ]);
+  }
+});
