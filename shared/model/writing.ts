@@ -122,6 +122,8 @@ export interface WritingView extends WriteCounts {
   readonly clients: readonly WritingClient[];
   /** The last time that writes stopped. Null if they never did. */
   readonly lastPause: WritePause | null;
+  /** The most recent pauses before that one, oldest first. Missing if there are none. */
+  readonly earlierPauses?: readonly WritePause[];
   /** The longest pause that has ended, in ms. */
   readonly longestPause: number | null;
   /** The newest spans, for the flight recorder. */

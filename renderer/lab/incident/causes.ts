@@ -35,11 +35,11 @@ const nodeActions = ['kill', 'stop', 'die', 'pause', 'cut', 'fenced', ...returnA
 /** Lists the current faults, and what else was done to the lab since a time, oldest first. */
 export function listCauses(input: StoryInput, since: Millis): readonly Cause[] {
   const others = [...listOtherActs(input, since), ...listOtherEvents(input, since)].toSorted(compareByTime);
-  const faults = input.faults.map((fault) => describeFault(fault, input));
+  const faults = input.faults.map((fault) => describeFault(fault, input, since));
   return [...others.slice(-maxOtherCauses), ...faults].toSorted(compareByTime);
 }
 
-function describeFault(fault: AttributedFault, input: StoryInput): Cause {
+function describeFault(fault: AttributedFault, input: StoryInput, since: Millis): Cause {
   const { lab } = input;
   const { act, at, kind, eventText, stateText } = fault;
   const isByUser = act !== undefined && !isTrialKind(act.verb);
@@ -56,10 +56,13 @@ function describeFault(fault: AttributedFault, input: StoryInput): Cause {
   if (isTrialKind(act.verb)) return { ...cause, text: words.inTrial(eventText, act.verb) };
   if (otherSide !== undefined) return { ...cause, text: words.youCutOff(name(nodes), name(otherSide)) };
   const isInTitle = input.faults.length === 1 && eventText === stateText;
+  // The state of the links also has the faults of earlier commands, which have rows of their own.
+  const followsOtherLinkFault = input.acts.some((one) => one.verb === 'degrade' && one.at >= since && one.at < act.at);
+  const linkDetails = followsOtherLinkFault ? [act.title] : [`${eventText}.`];
   return {
     ...cause,
     text: describeAct(act, name(nodes)),
-    details: kind === 'links' && !isInTitle ? [`${eventText}.`] : details,
+    details: kind === 'links' && !isInTitle ? linkDetails : details,
   };
 }
 

@@ -5,7 +5,7 @@ import { getEventTime } from '../../../shared/incident/onset.ts';
 import { formatWarningTitle } from '../../../shared/incident/warning-text.ts';
 import type { HistoryEntry } from '../../../shared/model/history.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { WritingView } from '../../../shared/model/writing.ts';
+import type { WritePause, WritingView } from '../../../shared/model/writing.ts';
 import { isLayoutWarning } from '../../../shared/verdict/warning-kinds.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
@@ -67,9 +67,9 @@ export class IncidentState {
       .find(isTrialKind);
     const repairs = isLive && trial === undefined ? this.repairTasks.listIncidentRepairs(verdict) : [];
     if (faults.length + notes.length === 0 && notice === null && (verdict.healthy || repairs.length === 0)) return null;
-    const writePause = isLive ? this.#writePause : null;
+    const writePauses = isLive ? (JSON.parse(this.#writePausesJson) as readonly WritePause[]) : [];
     const writtenDatabase = recipe?.drills?.database;
-    const { rows, failoverMs } = buildIncidentTimeline({ ...analysis, lab: view, writtenDatabase, writePause });
+    const { rows, failoverMs } = buildIncidentTimeline({ ...analysis, lab: view, writtenDatabase, writePauses });
     // A repair's `riskWarning` describes the data that it loses.
     const safeRepairs = repairs.filter(({ riskWarning }) => riskWarning === null);
     const lesson = faults.length > 0 && this.surroundings.isInWalkthrough() ? 'walkthrough' : null;
@@ -84,16 +84,12 @@ export class IncidentState {
     };
   });
 
-  #lastWritePause: WritingView['lastPause'] = null;
-  /** The last outage of Keep writing. It keeps its identity, so that not every write rebuilds the card. */
-  readonly #writePause = $derived.by(() => {
-    const writing = this.surroundings.getWriting();
+  /** The outages of Keep writing. JSON compares by value, so that not every write rebuilds the card. */
+  readonly #writePausesJson = $derived.by(() => {
+    const { earlierPauses = [], lastPause = null, endedAt = null } = this.surroundings.getWriting() ?? {};
     // A client that was switched off during an outage has not seen its end.
-    const pause =
-      writing === null || (writing.endedAt !== null && writing.lastPause?.to === null) ? null : writing.lastPause;
-    if (pause?.from !== this.#lastWritePause?.from || pause?.to !== this.#lastWritePause?.to)
-      this.#lastWritePause = pause;
-    return this.#lastWritePause;
+    const isLastKnown = lastPause !== null && (endedAt === null || lastPause.to !== null);
+    return JSON.stringify(isLastKnown ? [...earlierPauses, lastPause] : earlierPauses);
   });
 
   constructor(

@@ -44,12 +44,15 @@ export function listReactions(input: StoryInput, since: Millis): readonly Reacti
     .toSorted((a, b) => a.at - b.at);
 }
 
-function listWriteChanges({ writePause }: StoryInput, since: Millis): readonly Reaction[] {
-  if (writePause === null || (writePause.to ?? Infinity) <= since) return [];
-  const { from, to } = writePause;
-  // A pause counts from the last acknowledged write, which was just before the fault.
-  const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger' };
-  return to === null ? [stop] : [stop, { kind: 'writes', text: words.writesResumed, at: to, icon: 'ok' }];
+/** Tells the longest outage that has ended, so that a later blip does not replace it, and one that still lasts. */
+function listWriteChanges({ writePauses }: StoryInput, since: Millis): readonly Reaction[] {
+  const ended = writePauses.flatMap(({ from, to }) => (to !== null && to > since ? [{ from, to }] : []));
+  const longest = ended.toSorted((a, b) => b.to - b.from - (a.to - a.from)).slice(0, 1);
+  return [...longest, ...writePauses.filter(({ to }) => to === null)].flatMap(({ from, to }): Reaction[] => {
+    // A pause counts from the last acknowledged write, which was just before the fault.
+    const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger' };
+    return to === null ? [stop] : [stop, { kind: 'writes', text: words.writesResumed, at: to, icon: 'ok' }];
+  });
 }
 
 function listFencings({ lab, faults }: StoryInput): readonly Reaction[] {
@@ -106,8 +109,8 @@ function listLeaderChanges(input: StoryInput, since: Millis): readonly Reaction[
 }
 
 /** A client can notice a new leader before the next poll does. The takeover was then just before its first write. */
-function dateByFirstWrite(change: LeadershipReport, { writePause, writtenDatabase }: StoryInput): LeadershipReport {
-  const resumedAt = writePause?.to ?? Infinity;
+function dateByFirstWrite(change: LeadershipReport, { writePauses, writtenDatabase }: StoryInput): LeadershipReport {
+  const resumedAt = writePauses.findLast(({ to }) => to !== null && to <= change.at)?.to ?? Infinity;
   const wasPolledLate = change.at >= resumedAt && change.at - resumedAt < changeSettleMs;
   return wasPolledLate && change.leader !== null && change.database.id === writtenDatabase
     ? { ...change, at: resumedAt - 1 }

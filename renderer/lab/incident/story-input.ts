@@ -12,6 +12,6 @@ export interface StoryInput {
   readonly events: readonly LabEvent[];
   /** The id of the database that clients write to, if the recipe names one. */
   readonly writtenDatabase: string | undefined;
-  /** The last outage that Keep writing has measured, or null. */
-  readonly writePause: WritePause | null;
+  /** The outages that Keep writing has measured, oldest first. */
+  readonly writePauses: readonly WritePause[];
 }

@@ -31,10 +31,10 @@ function buildLab(nodes: readonly Partial<NodeView>[], more: Partial<LabView> = 
   return { ...view, nodes: view.nodes.map((node, index) => ({ ...node, ...nodes[index] })), at: at(1000) };
 }
 
-function build(lab: LabView, events: LabEvent[], history: HistoryEntry[] = [], writePause: WritePause | null = null) {
+function build(lab: LabView, events: LabEvent[], history: HistoryEntry[] = [], ...writePauses: WritePause[]) {
   const acts = listUserActs(history, lab.at);
   const faults = attributeFaults(lab, analyseFaults(lab, events).faults, acts, events);
-  return buildIncidentTimeline({ lab, events, acts, faults, writePause, writtenDatabase: 'nb' });
+  return buildIncidentTimeline({ lab, events, acts, faults, writePauses, writtenDatabase: 'nb' });
 }
 
 const tell = (...input: Parameters<typeof build>) =>
@@ -54,6 +54,15 @@ it('tells a kill, the outage and the takeover, with the timer that explains the 
       { text: 'Writes resumed', afterMs: 17_000, areWritesFailing: false },
     ],
   });
+});
+
+it('keeps the outage when a shorter one follows it', () => {
+  const [outage, blip] = [
+    { from: at(10), to: at(27) },
+    { from: at(40), to: at(41) },
+  ];
+  const rows = tell(buildLab([killed(10)]), failover(16), [kill], outage, blip);
+  expect(rows.filter((row) => row.includes('Writes'))).toEqual(['+0 Writes stopped', '+17 Writes resumed']);
 });
 
 it('has a takeover above the first write after it, even if the client noticed it first', () => {

@@ -121,8 +121,9 @@ function isFailover(
 }
 
 /** Whether Keep writing measured an outage at a time, or the database that clients write to had no leader. */
-function areWritesFailing({ lab, events, writtenDatabase, writePause }: StoryInput, at: Millis): boolean {
-  if (writePause !== null && at >= writePause.from && at <= (writePause.to ?? Infinity)) return at !== writePause.to;
+function areWritesFailing({ lab, events, writtenDatabase, writePauses }: StoryInput, at: Millis): boolean {
+  const pause = writePauses.find(({ from, to }) => at >= from && at <= (to ?? Infinity));
+  if (pause !== undefined) return at !== pause.to;
   return lab.databases.some((one) => one.id === writtenDatabase && findLeaderAt(one, events, at) === null);
 }
 

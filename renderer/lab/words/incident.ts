@@ -33,7 +33,7 @@ export const incidentWords = {
     nothingMore: 'Nothing more is known about this fault',
     youRan: (title: string) => `You ran "${title}"`,
     youCutOff: (side: string, otherSide: string) => `You cut ${side} off from ${otherSide}`,
-    zoneMembers: (nodes: string) => `${nodes} are there.`,
+    zoneMembers: (nodes: string) => `That affects ${nodes}.`,
     formerRole: (node: string | null, role: string) => `${node ?? 'It'} was ${role}.`,
     inTrial: (event: string, trial: TrialKind) => `${event} in ${trials[trial]}`,
     trialTitle: (trial: TrialKind) => `Quorate is running ${trials[trial]}`,

@@ -33,6 +33,8 @@ export class WriteSpans {
   }
 }
 
+const maxEarlierPauses = 20;
+
 /**
  * Tracks the latest and the longest pause, which is a period without an acknowledged write. If writes fail again within
  * {@link steadyWritesMs} after a pause, that pause is reopened.
@@ -40,6 +42,8 @@ export class WriteSpans {
 export class WritePauseTracker {
   /** The latest pause, or null if there was none. Its `to` is null while it is ongoing. */
   latestPause: WritePause | null = null;
+  /** The pauses before the latest, oldest first. Only the newest few are kept. */
+  earlierPauses: readonly WritePause[] = [];
   /** The duration of the longest completed pause. */
   longestPauseMs: number | null = null;
   #lastAcknowledgedAt: Millis | null = null;
@@ -54,6 +58,8 @@ export class WritePauseTracker {
     const { latestPause } = this;
     const from = this.#lastAcknowledgedAt ?? sentAt;
     const reopensLastPause = latestPause !== null && latestPause.to !== null && from - latestPause.to < steadyWritesMs;
+    if (latestPause !== null && !reopensLastPause)
+      this.earlierPauses = [...this.earlierPauses, latestPause].slice(-maxEarlierPauses);
     this.latestPause = { from: reopensLastPause ? latestPause.from : from, to: null };
   }
 

@@ -127,6 +127,7 @@ export class WritingSession {
       unchecked: uncheckedCount,
       clients: this.#clientPool?.listClientStatuses(isCountFresh) ?? [],
       lastPause: pauses.latestPause,
+      ...(pauses.earlierPauses.length > 0 && { earlierPauses: pauses.earlierPauses }),
       longestPause: pauses.longestPauseMs,
       spans,
       problem: this.#ending?.problem ?? null,
