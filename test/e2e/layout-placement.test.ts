@@ -8,7 +8,7 @@ import { openView } from './lab/screen.ts';
 
 // Each scene leaves its picture in the test's output folder, for comparing it with the design.
 
-const zoneNames = ['frankfurt-1', 'rack-b', 'rack-c'];
+const zoneNames = ['frankfurt-main', 'rack-b', 'rack-c'];
 const windows = [
   { width: 1440, height: 900 },
   { width: 1024, height: 700 },

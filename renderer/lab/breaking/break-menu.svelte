@@ -160,6 +160,9 @@
   :global(.menu.break .menu-item) {
     padding: 5px 10px;
   }
+  .header b {
+    flex: none;
+  }
   .header {
     display: flex;
     justify-content: space-between;

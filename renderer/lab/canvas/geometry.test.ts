@@ -115,6 +115,20 @@ test.each(scenes.filter(({ count }) => count <= 9))('a wide canvas has every lab
   }
 });
 
+test.each([3, 5])('a client stays in its own zone, and reaches the leader in any other: %i nodes', (count) => {
+  for (const screen of screens.slice(0, 2)) {
+    const placed = arrange({ count, zoneCount: 3 }, screen);
+    for (const leader of placed.positions.keys())
+      for (const frame of placed.layout.blocks) {
+        const where = `${leader} leads, client in ${frame.group}, ${screen.width} wide`;
+        const occupied = occupyLines(getLayoutAreas(placed), routeFrom(placed, leader));
+        const client = placeClient(leader, placed, occupied, frame.nodes[0]);
+        expect(findNodeAt(placed, client?.points.at(-1)), where).toBe(leader);
+        expect(isInside(client!.label, frame), where).toBe(true);
+      }
+  }
+});
+
 test('50 replicas get one counted arrow for each zone', () => {
   const arrows = routeFrom(arrange({ count: 50, zoneCount: 3 }), 'node-20');
   expect(arrows.map(({ label }) => label?.title)).toEqual(['17 replicas', '16 replicas', '16 replicas']);

@@ -21,7 +21,7 @@
   /** The server of the last acknowledged write, unless a partition has since separated it from the client. */
   const server = $derived(client.side?.includes(client.server ?? '') === false ? null : client.server);
   const anchorNode = $derived(server ?? client.node);
-  const placed = $derived(placeClient(anchorNode, canvas, canvas.occupied));
+  const placed = $derived(placeClient(anchorNode, canvas, canvas.occupied, client.node));
   const isConnected = $derived(server !== null && client.writes === 'acknowledged');
   const hasFailed = $derived(client.writes === 'failed');
   const title = $derived(words.title(client.node));

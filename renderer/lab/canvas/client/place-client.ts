@@ -23,13 +23,21 @@ const offsets = Array.from({ length: 41 * 61 }, (_, index) => ({
 
 /**
  * Places a client in free space, so that switching it on moves no node: inside a triangle, above a pair, or else near
- * its server and on that server's side of a partition. Returns null if there is no room.
+ * its server and on that server's side of a partition. With zones, it stays in the frame of the node that it runs on.
+ * Returns null if there is no room.
+ * @param home the node that the client runs on
  */
-export const placeClient = (server: string, placed: PlacedNodes, occupied: OccupiedAreas): PlacedClient | null =>
-  findSpot(server, placed, occupied, sizes.full) ?? findSpot(server, placed, occupied, sizes.compact);
+export const placeClient = (
+  server: string,
+  placed: PlacedNodes,
+  occupied: OccupiedAreas,
+  home = server,
+): PlacedClient | null =>
+  findSpot({ server, home }, placed, occupied, sizes.full) ??
+  findSpot({ server, home }, placed, occupied, sizes.compact);
 
 function findSpot(
-  server: string,
+  { server, home }: { readonly server: string; readonly home: string },
   { layout, positions }: PlacedNodes,
   occupied: OccupiedAreas,
   clientSize: BoxSize,
@@ -37,30 +45,40 @@ function findSpot(
   const centre = positions.get(server);
   if (centre === undefined || layout.shape === 'ring') return null;
   const { channel, nodeSize, bounds } = layout;
+  const homeFrame = layout.blocks.find(({ group, nodes }) => group !== null && nodes.includes(home));
+  const isInOtherZone = homeFrame !== undefined && !homeFrame.nodes.includes(server);
+  const anchor = isInOtherZone ? (positions.get(home) ?? centre) : centre;
   const preferred =
     layout.shape === 'direct'
       ? { x: bounds.right / 2, y: (channel.top + channel.bottom) / 2 }
       : {
-          x: centre.x + nodeSize.width / 4,
-          y: centre.y - getOutwardDirection(layout, centre) * (nodeSize.height / 2 + 52),
+          x: anchor.x + nodeSize.width / 4,
+          y: anchor.y - getOutwardDirection(layout, anchor) * (nodeSize.height / 2 + 52),
         };
-  const area = layout.sides.find(({ nodes }) => nodes.includes(server)) ?? bounds;
+  const area = homeFrame ?? layout.sides.find(({ nodes }) => nodes.includes(server)) ?? bounds;
   const drawn = [...occupied.nodes, ...occupied.texts, ...occupied.lines];
   const brackets =
     layout.rowCentresY.length > 2 ? [{ ...bounds, top: channel.bottom - bracketHeight, bottom: channel.bottom }] : [];
   const obstacles = [...drawn, ...brackets, ...listFrameBorders(layout)];
+  // On its way to another zone, the line may cross other lines, but not run along them.
+  const listBarriers = (segment: WorldRect) =>
+    isInOtherZone
+      ? [...occupied.nodes, ...occupied.texts, ...occupied.lines.filter((line) => isWide(line) === isWide(segment))]
+      : drawn;
   for (const offset of offsets) {
     const spot = { x: Math.round(preferred.x + offset.x), y: Math.round(preferred.y + offset.y) };
     const padded = getCentredRect(spot, { width: clientSize.width + 8, height: clientSize.height + 6 });
     if (!isInside(padded, area) || !isClearOf(padded, obstacles)) continue;
     const points = listClientPaths(spot, clientSize, getCentredRect(centre, nodeSize)).find((path) =>
-      getSegmentRects(path).every((segment) => isClearOf(segment, drawn)),
+      getSegmentRects(path).every((segment) => isClearOf(segment, listBarriers(segment))),
     );
     if (points !== undefined)
       return { points, label: getCentredRect(spot, clientSize), isCompact: clientSize === sizes.compact };
   }
   return null;
 }
+
+const isWide = ({ left, right, top, bottom }: WorldRect): boolean => right - left > bottom - top;
 
 /** Lists the straight and L-shaped lines from a client to a node. */
 function listClientPaths(spot: WorldPoint, clientSize: BoxSize, node: WorldRect): readonly OrthogonalPath[] {

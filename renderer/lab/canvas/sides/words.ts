@@ -15,5 +15,5 @@ export const partitionWords = {
   writeCounts: (acknowledgedCount: number, failedCount: number) =>
     `${acknowledgedCount} acknowledged, ${failedCount} failed`,
   noReadYet: 'No read was tried yet',
-  readOutcomes: { current: 'Can read', stale: 'Can read, but the data is old', failed: 'Cannot read' },
+  readOutcomes: { current: 'Can read', stale: 'Can read, but writes are missing', failed: 'Cannot read' },
 } as const;

@@ -37,11 +37,16 @@
   });
   // During an incident, colour is kept for what has really happened.
   const isNeeded = $derived(forecast?.mark === 'warn' && incidentState?.incident?.verdict.healthy !== false);
+  /** The width beside the name, whose characters are about 9 pixels wide. */
+  const spareWidth = $derived(block.right - block.left - 9 * Math.max(name.length, 6));
+  const isStacked = $derived(spareWidth < (isDivided ? 154 : 190));
+  /** With less room, a whole zone shows only its votes, and a divided one only its share of the nodes. */
+  const showsAllTexts = $derived(spareWidth >= 270);
   const isAway = $derived(block.nodes.every((node) => lab.cards.get(node)?.state === 'unknown'));
 </script>
 
 <div
-  class={['frame', canvas.groupKey, { needed: isNeeded, away: isAway, divided: isDivided }]}
+  class={['frame', canvas.groupKey, { needed: isNeeded, away: isAway, divided: isDivided, stacked: isStacked }]}
   role="group"
   aria-label={words.frameName[canvas.groupKey](name)}
   style={formatRectStyle(block)}
@@ -52,19 +57,19 @@
     title={[name, contents, votes?.text].filter(Boolean).join(', ')}
   >
     <b class="name cut">{name}</b>
-    <span class="contents dim t12 cut">{contents}</span>
+    {#if showsAllTexts || isDivided}<span class="contents dim t12 cut">{contents}</span>{/if}
     {#if votes !== null}
       <span class="votes">
         <span class="bars">
           {#each votes.bars as bar, index (index)}<i class={bar}></i>{/each}
         </span>
-        <b class="cut">{votes.text}</b>
+        {#if showsAllTexts || !isDivided}<b class="cut">{votes.text}</b>{/if}
       </span>
     {/if}
   </div>
   {#if forecast !== undefined && block.footerHeight > 0}
     <div class="forecast" style:height="{block.footerHeight}px" title="{forecast.text}. {forecast.reason}">
-      <Mark kind={forecast.mark} size={14} /><b class="cut">{forecast.text}</b>
+      <Mark kind={forecast.mark} size={14} /><b>{forecast.text}</b>
       {#if block.footerHeight === zoneFooterHeights.roomy}<span class="sub t12">{forecast.reason}</span>{/if}
     </div>
   {/if}
@@ -90,7 +95,6 @@
   }
   .name {
     flex: none;
-    max-width: 70%;
     font-size: 15px;
   }
   .contents {
@@ -133,8 +137,14 @@
     border-radius: 0 0 11px 11px;
     background: var(--surface);
   }
+  .forecast b {
+    line-height: 14px;
+  }
   .forecast span {
     grid-column: 2;
+  }
+  .forecast :is(b, span) {
+    overflow-wrap: anywhere;
     display: -webkit-box;
     -webkit-box-orient: vertical;
     -webkit-line-clamp: 2;
@@ -161,13 +171,7 @@
   [title] {
     pointer-events: auto;
   }
-  @container zone (max-width: 310px) {
-    .frame:not(.divided) .contents,
-    .divided .votes b {
-      display: none;
-    }
-  }
-  @container zone (max-width: 205px) {
+  .stacked {
     .head {
       flex-direction: column;
       gap: 0;
@@ -184,24 +188,18 @@
       font-size: 13px;
     }
     .bars,
-    .divided .votes {
+    &.divided .votes {
       display: none;
     }
     .votes b {
       font-weight: var(--regular);
     }
+  }
+  @container zone (max-width: 205px) {
     .forecast {
       column-gap: 5px;
       padding-inline: 8px;
       font-size: 12px;
-    }
-    .forecast b {
-      white-space: normal;
-      line-height: 14px;
-      display: -webkit-box;
-      -webkit-box-orient: vertical;
-      -webkit-line-clamp: 2;
-      line-clamp: 2;
     }
   }
 </style>
