@@ -1,5 +1,6 @@
 import { appendFile } from 'node:fs/promises';
 import type { Page } from '@playwright/test';
+import { explainUnhealthy } from '../../shared/verdict/health.ts';
 import { expect, freshName, test, useApp } from './app.ts';
 import { sweep } from './docker.ts';
 import { LabPage } from './lab-page.ts';
@@ -63,7 +64,7 @@ async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): 
   await expect(lab.incident.getByRole('img', { name: /^Fault \d/ })).toHaveCount(1);
 }
 
-/** Ends every fault that a row can cause, and waits until the card has gone. */
+/** Ends every fault that a row can cause, and waits until the lab is healthy. */
 async function endFaults(name: string, lab: LabPage): Promise<void> {
   const { nodes } = await app.client.call('lab.inspect', { lab: name });
   await app.client.call('links.heal', { lab: name, force: true });
@@ -71,8 +72,9 @@ async function endFaults(name: string, lab: LabPage): Promise<void> {
     const action = cut ? 'reconnect' : ({ stopped: 'start', paused: 'resume' } as const)[state as 'stopped'];
     if (action !== undefined) await app.client.call('node.act', { lab: name, node, action, force: true });
   }
-  await expect(lab.incident.getByRole('img', { name: /^Fault \d/ })).toHaveCount(0, { timeout: 90_000 });
-  await expect(lab.incident).toHaveCount(0, { timeout: 90_000 });
+  const describeProblem = async () => explainUnhealthy(await app.client.call('lab.inspect', { lab: name }));
+  await expect.poll(describeProblem, { timeout: 120_000 }).toBeNull();
+  await expect(lab.incident.getByRole('img', { name: /^Fault \d/ })).toHaveCount(0);
 }
 
 for (const [index, recipe] of [...manualRecipes, ...failoverRecipes].entries())

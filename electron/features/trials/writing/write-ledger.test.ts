@@ -61,6 +61,7 @@ it('joins two pauses between which writes did not work for long', () => {
     if (at > 0) pauses.recordAcknowledged(at);
     else pauses.recordFailed(-at);
   expect([pauses.latestPause, pauses.longestPauseMs]).toEqual([{ from: 9000, to: 9400 }, 3000]);
+  expect(pauses.earlierPauses).toEqual([{ from: 1000, to: 4000 }]);
 });
 
 it('a history that forgets still gives each result to its write', () => {
