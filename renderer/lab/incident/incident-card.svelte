@@ -66,7 +66,12 @@
             <h3>{words.diagnosis}</h3>
             {@render list(reasons)}
           {/if}
-          <IncidentEvidence evidence={lab.view?.evidence ?? []} {quotes} {isExplained} />
+          <IncidentEvidence
+            evidence={lab.view?.evidence ?? []}
+            {quotes}
+            {isExplained}
+            isInjected={faults.length > 0 && faults.every(({ kind, act }) => kind !== 'warning' && act !== undefined)}
+          />
           <Fold title={words.effects} count={effects.length} compact>{@render list(effects)}</Fold>
           {#if faults.length > 0}<Fold title={words.notes} count={notes.length} compact>
               {@render list(notes)}

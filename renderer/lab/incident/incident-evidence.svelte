@@ -16,8 +16,10 @@
     quotes: readonly Quote[];
     /** Whether the cause of the incident is known. All log lines are folded then. */
     isExplained: boolean;
+    /** Whether the user has caused every fault with Break. The changes are then folded: most are the failover's own. */
+    isInjected: boolean;
   }
-  let { evidence, quotes, isExplained }: Props = $props();
+  let { evidence, quotes, isExplained, isInjected }: Props = $props();
 
   const words = labWords.incident;
   const shownChangeCount = 3;
@@ -28,7 +30,9 @@
   const shownLineCount = $derived(quotes.length === 0 ? 2 : 1);
 </script>
 
-{#if changes.length > 0}
+{#if isInjected}
+  <Fold title={evidenceTitles.changes} count={changes.length} compact><FileChanges {changes} namesNodes /></Fold>
+{:else if changes.length > 0}
   <section aria-label={evidenceTitles.changes}>
     <h3>{evidenceTitles.changes}</h3>
     <FileChanges changes={changes.slice(0, shownChangeCount)} namesNodes />
