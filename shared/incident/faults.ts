@@ -5,6 +5,7 @@ import { findFencer, findFencing } from '../model/fencing.ts';
 import type { LabView } from '../model/lab.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
+import { isCutFrom } from '../model/replica.ts';
 import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { listZones } from '../model/zones.ts';
@@ -124,7 +125,9 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   );
   const consequences = traceRootCauses({ ...lab, nodes });
   const isExplained = (warning: Warning) =>
-    consequences.has(warning) || (explainsAbsence(warning) && downNodes.includes(warning.node ?? ''));
+    consequences.has(warning) ||
+    isFailoverPastCut(warning, lab) ||
+    (explainsAbsence(warning) && downNodes.includes(warning.node ?? ''));
   const hasRealFault =
     nodeAndLinkFaults.length > 0 ||
     unassignedWarnings.some((one) => one.informational !== true && !isLayoutWarning(one));
@@ -137,6 +140,20 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
     notes: unassignedWarnings.filter(isNote),
     notice,
   };
+}
+
+/**
+ * Whether a split is the reaction of a failover manager to a primary that it cannot reach. Without a manager, somebody
+ * has promoted a standby, which is a fault of its own.
+ */
+function isFailoverPastCut({ code, database: id }: Warning, { databases }: FaultInput): boolean {
+  const database = databases.find((one) => one.id === id);
+  if (code !== 'database/split' || database?.promotedBy === undefined) return false;
+  const { leaders } = getTally(database);
+  return database.replicas.some(
+    (replica) =>
+      leaders.includes(replica.node) && (replica.cut === true || leaders.some((other) => isCutFrom(replica, other))),
+  );
 }
 
 /** Whether a fault is a fencing, or has only symptoms and effects, so it may be left over from another fault. */

@@ -43,10 +43,8 @@ async function breakLeader(page: Page, lab: LabPage, { item, subitem }: Row) {
   await row.click();
   if (subitem !== undefined)
     await page.getByRole('menu').last().getByRole('menuitem', { name: subitem }).first().click();
-  const degrade = lab.side.getByRole('button', { name: 'Degrade the link…' });
+  if (item.includes('link')) await lab.side.getByRole('button', { name: 'Degrade the link…' }).click();
   const dialog = page.getByRole('dialog');
-  await expect(degrade.or(dialog)).toBeVisible();
-  if (await degrade.isVisible()) await degrade.click();
   const question = await dialog.innerText();
   await lab.agree(dialog);
   await expect(dialog).toHaveCount(0);
@@ -60,8 +58,8 @@ async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): 
     await expect(lab.incident.getByText(says)).toHaveCount(1, { timeout: 500 });
   }).toPass({ timeout: 20_000 });
   if (failsOver)
-    await expect(lab.incident).toContainText(/became the.*(accepts writes|Clients on)/s, { timeout: 60_000 });
-  await expect(lab.incident.getByRole('img', { name: /^Fault \d/ })).toHaveCount(1);
+    await expect.soft(lab.incident).toContainText(/became the.*(accepts? writes|Clients on|is split)/s, { timeout: 60_000 });
+  expect.soft(await lab.incident.getByRole('img', { name: /^Fault \d/ }).count(), says).toBe(1);
 }
 
 /** Ends every fault that a row can cause, and waits until the lab is healthy. */

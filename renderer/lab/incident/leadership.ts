@@ -37,3 +37,8 @@ export const findLeaderAt = (
   events: readonly LabEvent[],
   time: Millis,
 ): LeadershipReport['leader'] => listLeadership(database, events).findLast(({ at }) => at <= time)?.leader;
+
+/** Returns the last node that was seen to lead a database alone until a time. */
+export const findLastLeader = (database: DatabaseView, events: readonly LabEvent[], time: Millis): string | null =>
+  listLeadership(database, events).findLast(({ at, leader }) => at <= time && typeof leader === 'string')?.leader ??
+  null;

@@ -4,8 +4,10 @@ import type { LabEvent } from '../../../shared/model/event.ts';
 import { findFencer } from '../../../shared/model/fencing.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { hasElections } from '../../../shared/model/replication.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../words.ts';
-import { listLeadership, type LeadershipReport } from './leadership.ts';
+import { findLastLeader, listLeadership, type LeadershipReport } from './leadership.ts';
 import type { StoryInput } from './story-input.ts';
 
 const words = labWords.incident.reactions;
@@ -118,21 +120,29 @@ function dateByFirstWrite(change: LeadershipReport, { writePauses, writtenDataba
 }
 
 /** Describes any other event that is a reaction. Returns null for the rest. */
-function describeEvent(event: LabEvent, { lab, faults }: StoryInput): Reaction | null {
+function describeEvent(event: LabEvent, { lab, faults, events }: StoryInput): Reaction | null {
   const { type, action, actor_id: id, actor_name: name } = event;
-  const { node = '', is = '' } = event.attributes;
+  const { node = '', nodes = '', is = '', was = '' } = event.attributes;
   const build = (kind: Reaction['kind'], text: string): Reaction => ({
     kind,
     text,
     at: getEventTime(event),
     icon: 'dot',
   });
-  if (type === 'member' && action === 'status') return build('detail', words.memberStatus(name, is));
-  if (type === 'member' && action === 'role' && is !== '' && !isLeading(name, lab))
+  // The list of members lags behind a takeover, so its news about the old and the new leader is none.
+  const isLeaderNow = isLeading(name, lab);
+  if (type === 'member' && action === 'status' && !isLeaderNow) return build('detail', words.memberStatus(name, is));
+  const wasLeader = lab.databases.some(({ traits }) => was.includes(traits.words.leader));
+  if (type === 'member' && action === 'role' && is !== '' && !isLeaderNow && !wasLeader)
     return build('detail', words.memberRole(name, is));
   const database = type === 'database' ? lab.databases.find((one) => one.id === id) : undefined;
   if (database === undefined) return null;
   if (action === 'no-quorum') return build('loss', words.lostQuorum(database.short));
+  if (action === 'split' && !faults.some(({ warnings }) => warnings.some(({ code }) => code === 'database/split'))) {
+    const promoted = nodes.split(', ').filter((one) => one !== findLastLeader(database, events, getEventTime(event)));
+    const text = words.became(formatList(promoted), `a second ${getRolePhrases(database).activeNoun}`, false);
+    return { ...build('takeover', text), icon: 'active' };
+  }
   const isFaulty = faults.some(({ nodes }) => nodes.includes(node));
   return action === 'server' && is === 'stopped' && !isFaulty
     ? build('loss', words.serverStopped(database.short, node))

@@ -56,6 +56,22 @@ it('tells a kill, the outage and the takeover, with the timer that explains the 
   });
 });
 
+it("tells a manager's second primary as its reaction to a disconnected one", () => {
+  const split = activeBackup(['cut', 'active', 'backup'], 2, { promotedBy: 'Sentinel' });
+  const warnings = [{ code: 'database/split', message: 'OVN NB is split.', database: 'nb' }] as const;
+  const events = [
+    opened(0),
+    database(1, 'active', { node: 'node-1' }),
+    buildRecorderEvent(10, 'node', 'cut', 'node-1'),
+    database(15, 'split', { nodes: 'node-1, node-2', was: '' }),
+  ];
+  const lab = buildLab([{ cut: true }], { databases: [split], warnings });
+  expect(tell(lab, events, [did(10, 'cut', 'node-1')])).toEqual([
+    '1 You disconnected node-1',
+    '+5 node-2 became a second active copy',
+  ]);
+});
+
 it('keeps the outage when a shorter one follows it', () => {
   const [outage, blip] = [
     { from: at(10), to: at(27) },
