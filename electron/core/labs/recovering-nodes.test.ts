@@ -74,13 +74,16 @@ it('tells the nodes that recover from a partition as one aftermath, and replaces
 
 it('tells servers as starting after the start of their nodes, and as failed a minute later', () => {
   const warnings = [stopped('node-4'), stopped('node-5')];
-  // A process that has not seen the nodes down goes by the time of their start.
-  for (const nodes of [afterKill(), new RecoveringNodes()]) {
-    const view = nodes.explainWarnings(viewAt(20_000, warnings, { since: start }));
-    expect(getTitle(view)).toBe('node-4 and node-5 are starting');
-    expect(view.warnings[0]?.message).toBe('OVN NB has not come up on node-4 yet.');
-    expect(nodes.explainWarnings(viewAt(61_000, warnings, { since: start })).warnings).toEqual(warnings);
-  }
+  const nodes = afterKill();
+  const view = nodes.explainWarnings(viewAt(20_000, warnings, { since: start }));
+  expect(getTitle(view)).toBe('node-4 and node-5 are starting');
+  expect(view.warnings[0]?.message).toBe('OVN NB has not come up on node-4 yet.');
+  expect(nodes.explainWarnings(viewAt(61_000, warnings, { since: start })).warnings).toEqual(warnings);
+});
+
+it('excuses no fault of a young node that it has not seen down', () => {
+  const warnings = [stopped('node-4')];
+  expect(new RecoveringNodes().explainWarnings(viewAt(20_000, warnings, { since: start })).warnings).toEqual(warnings);
 });
 
 it('counts from the return of a node, even if the lab was not observed until then', () => {

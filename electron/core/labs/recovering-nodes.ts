@@ -71,14 +71,13 @@ export class RecoveringNodes {
   }
 
   #findRecoveryCause(warning: Warning, node: NodeView, now: Millis): RecoveryCause | null {
-    if (warning.isCauseUnknown !== true || warning.code === 'replica/crashing') return null;
     const fault = this.#lastFaultByNode.get(node.name);
-    const isReconnecting = fault?.cause === 'links' && now - fault.lastSeenAt <= reconnectPeriodMs;
+    // A node that was not seen down may just have been deployed, and then have got a real fault.
+    if (fault === undefined || warning.isCauseUnknown !== true || warning.code === 'replica/crashing') return null;
+    const isReconnecting = fault.cause === 'links' && now - fault.lastSeenAt <= reconnectPeriodMs;
     if (isReconnecting && isLinkSymptom(warning)) return 'links';
     const returnedAt = this.#getReturnTime(node);
     if (this.#healthyAt >= returnedAt) return null;
-    // A node that was not seen down may just have been deployed. Only a service that is bringing its server up counts.
-    if (fault === undefined) return warning.code === 'status/stopped' ? 'start' : null;
     if (!isLinkSymptom(warning) && !isServerDownWarning(warning)) return null;
     return returnedAt > fault.lastSeenAt ? 'start' : fault.cause;
   }
