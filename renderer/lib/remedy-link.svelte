@@ -3,6 +3,7 @@
   import { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
   import { getShell } from './shell.svelte.ts';
   import { RemedyRunner } from './remedies.ts';
+  import { words } from './words.ts';
 
   /** An inline button inside a sentence that applies a remedy to a lab. */
   interface Props {
@@ -24,7 +25,7 @@
     data-remedy={remedy.do}
     onclick={() => void new RemedyRunner(shell).apply(lab, remedy)}
   >
-    {formatRemedyTitle(remedy, actions)}
+    {remedy.do === 'heal' ? words.healLab : formatRemedyTitle(remedy, actions)}
   </button>{/if}
 
 <style>

@@ -19,6 +19,8 @@ import { zoneWords } from './words/zones.ts';
  */
 export const words = {
   product: 'Quorate',
+  /** The button for `quorate heal` in a sentence, which does not say whether links or disks are meant. */
+  healLab: 'Heal the lab',
 
   /** The name of each glyph, the symbol for a replica's role or state. */
   glyph: {
