@@ -35,7 +35,7 @@ export const replicationWords = {
       notFollowing: 'not following',
     },
     /** Counts replicas of any role. Some products only call their standbys replicas, so it says `servers`. */
-    replicaCount: (count: number) => `${count === 0 ? 'no' : count} ${count > 1 ? 'servers' : 'server'}`,
+    serverCount: (count: number) => `${count === 0 ? 'no' : count} ${count > 1 ? 'servers' : 'server'}`,
     followerCount: (count: number) => `${count} ${plural(count, 'replica', 'replicas')}`,
     stoppedCount: (count: number) => `${count} not replicating`,
     confirmingCount: (count: number) => `${count === 0 ? 'none' : count} ${count > 1 ? 'confirm' : 'confirms'} commits`,

@@ -39,5 +39,5 @@ test.for([
 });
 
 test('the count of a frame, which includes the primary, does not use the name of a role', () => {
-  expect([0, 1, 2].map(labWords.replication.replicaCount)).toEqual(['no server', '1 server', '2 servers']);
+  expect([0, 1, 2].map(labWords.replication.serverCount)).toEqual(['no server', '1 server', '2 servers']);
 });

@@ -33,7 +33,7 @@
   const contents = $derived.by(() => {
     if (isDivided) return words.nodeShare(block.nodes.length, nodeCount);
     const replicas = database?.replicas.filter((one) => block.nodes.includes(one.node) && holdsCopy(database, one));
-    return replicas === undefined ? '' : labWords.replication.replicaCount(replicas.length);
+    return replicas === undefined ? '' : labWords.replication.serverCount(replicas.length);
   });
   // During an incident, colour is kept for what has really happened.
   const isNeeded = $derived(forecast?.mark === 'warn' && incidentState?.incident?.verdict.healthy !== false);
