@@ -58,7 +58,11 @@ async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): 
     await expect(lab.incident.getByText(says)).toHaveCount(1, { timeout: 500 });
   }).toPass({ timeout: 20_000 });
   if (failsOver)
-    await expect.soft(lab.incident).toContainText(/became the.*(accepts? writes|Clients on|is split)/s, { timeout: 60_000 });
+    await expect
+      .soft(lab.incident)
+      .toContainText(/became (the|a second).*Now\s*(The cluster accepts|Clients on|Writes to one)/s, {
+        timeout: 60_000,
+      });
   expect.soft(await lab.incident.getByRole('img', { name: /^Fault \d/ }).count(), says).toBe(1);
 }
 
