@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { innerHeight } from 'svelte/reactivity/window';
   import { describeRepairEffect } from '../../../shared/incident/repair-effect.ts';
   import Fold from '../../parts/fold.svelte';
   import RichText from '../../parts/rich-text.svelte';
@@ -20,6 +21,8 @@
   const { mainRepair, riskyRepairs, ledBy } = $derived(incident);
   const otherRepairs = $derived(incident.safeRepairs.filter((repair) => repair !== mainRepair));
   const hasOnlyRiskyRepairs = $derived(ledBy === null && mainRepair === undefined && riskyRepairs.length > 0);
+  /** In a short window, the costs of the repairs would leave no room for the timeline. */
+  const hasRoomForCosts = $derived((innerHeight.current ?? Infinity) >= 680);
   const effectText = $derived(
     mainRepair && lab.view && describeRepairEffect(lab.view, mainRepair.remedy, lab.recipe?.actions ?? []),
   );
@@ -44,7 +47,7 @@
       <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
     {/each}
   </Fold>
-  <Fold title={words.riskyRepairs} count={riskyRepairs.length} open={hasOnlyRiskyRepairs}>
+  <Fold title={words.riskyRepairs} count={riskyRepairs.length} open={hasOnlyRiskyRepairs && hasRoomForCosts}>
     {#each riskyRepairs as riskyRepair (riskyRepair.id)}
       <div class="way">
         <p class="t12"><RichText text={riskyRepair.riskWarning ?? ''} /></p>
