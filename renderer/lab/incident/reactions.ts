@@ -53,7 +53,10 @@ function listWriteChanges({ writePauses }: StoryInput, since: Millis): readonly 
   return [...longest, ...writePauses.filter(({ to }) => to === null)].flatMap(({ from, to }): Reaction[] => {
     // A pause counts from the last acknowledged write, which was just before the fault.
     const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger' };
-    return to === null ? [stop] : [stop, { kind: 'writes', text: words.writesResumed, at: to, icon: 'ok' }];
+    const resumption: Reaction[] =
+      to === null ? [] : [{ kind: 'writes', text: words.writesResumed, at: to, icon: 'ok' }];
+    const hasEarlierCause = from < since - changeSettleMs;
+    return hasEarlierCause ? resumption : [stop, ...resumption];
   });
 }
 

@@ -81,6 +81,11 @@ it('keeps the outage when a shorter one follows it', () => {
   expect(rows.filter((row) => row.includes('Writes'))).toEqual(['+0 Writes stopped', '+17 Writes resumed']);
 });
 
+it('does not blame a fault for an outage that began long before it', () => {
+  const rows = tell(buildLab([killed(10)]), failover(16), [kill], { from: at(3), to: at(27) });
+  expect(rows.filter((row) => row.includes('Writes'))).toEqual(['+17 Writes resumed']);
+});
+
 it('has a takeover above the first write after it, even if the client noticed it first', () => {
   const rows = tell(buildLab([killed(10)]), failover(16.5), [kill], { from: at(10), to: at(26) });
   expect(rows.slice(-2)).toEqual(['+15.999 node-2 became the leader', '+16 Writes resumed']);
