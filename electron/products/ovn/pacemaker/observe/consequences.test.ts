@@ -44,3 +44,14 @@ test('everything that needs the address is folded under the failure of its resou
   ).toEqual([['resource/failed', ['address/nowhere', 'replica/not-in-sync', 'chassis/not-working']]]);
   expect(summariseVerdict(lab).detail).toMatch(/^VirtualIP is blocked on p1 .* · VirtualIP is on no node$/);
 });
+
+test('an address that has gone with the network of the active server follows from the disconnection', () => {
+  const databases = [activeBackup(['cut', 'backup'], 1)];
+  const facts = buildPacemakerWarningFacts(buildPacemakerReports(), { databases });
+  const addressResources = facts.addressResources.map((address) => ({ ...address, on: [] }));
+  const warnings = listDebouncedPacemakerWarnings({ ...facts, addressResources });
+  expect(warnings.find(({ code }) => code === 'address/nowhere')?.followsFrom).toEqual({
+    code: 'node/away',
+    node: 'node-1',
+  });
+});

@@ -1,5 +1,5 @@
 import { listEntityHolders } from '../../../../../shared/model/holders.ts';
-import { toReference, type Warning } from '../../../../../shared/model/warning.ts';
+import { toReference, type Warning, type WarningReference } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
@@ -129,7 +129,13 @@ function listMissingAddressWarnings(
   const stopsAddress = ({ stoppedResource: id }: WarningWithCommands) =>
     id !== undefined && id !== facts.databaseResource && findResourceNeeds(facts).isNeededByAddress(id);
   const cause = resourceWarnings.find(stopsAddress)?.warning;
-  const followsFrom = cause === undefined ? ({ code: 'failover/stuck' } as const) : toReference(cause);
+  // A node that is disconnected loses the address together with its interface.
+  const cutLeader = databases
+    .flatMap(({ replicas }) => replicas)
+    .find(({ leads, cut }) => leads === true && cut === true);
+  const otherCause: WarningReference =
+    cutLeader === undefined ? { code: 'failover/stuck' } : { code: 'node/away', node: cutLeader.node };
+  const followsFrom = cause === undefined ? otherCause : toReference(cause);
   const hasActiveServer = databases.some((database) => getQuorum(database).leaders.length > 0);
   return addressResources
     .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
