@@ -67,12 +67,15 @@ async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): 
 }
 
 /** Ends every fault that a row can cause, and waits until the lab is healthy. */
-async function endFaults(name: string, lab: LabPage): Promise<void> {
+async function endFaults(name: string, recipe: string, lab: LabPage): Promise<void> {
   const { nodes } = await app.client.call('lab.inspect', { lab: name });
   await app.client.call('links.heal', { lab: name, force: true });
   for (const { name: node, state, cut } of nodes) {
-    const action = cut ? 'reconnect' : ({ stopped: 'start', paused: 'resume' } as const)[state as 'stopped'];
-    if (action !== undefined) await app.client.call('node.act', { lab: name, node, action, force: true });
+    // Pacemaker remembers that a disconnected node has lost the virtual address, until that node restarts.
+    const reconnection =
+      recipe === 'ovn-pacemaker' ? (['kill', 'reconnect', 'start'] as const) : (['reconnect'] as const);
+    const actions = cut ? reconnection : ({ stopped: ['start'], paused: ['resume'] } as const)[state as 'stopped'];
+    for (const action of actions ?? []) await app.client.call('node.act', { lab: name, node, action, force: true });
   }
   const describeProblem = async () => explainUnhealthy(await app.client.call('lab.inspect', { lab: name }));
   await expect.poll(describeProblem, { timeout: 120_000 }).toBeNull();
@@ -109,7 +112,7 @@ for (const [index, recipe] of [...manualRecipes, ...failoverRecipes].entries())
           await expectFitsBoth(page, `${recipe} after a kill`);
           await page.setViewportSize(windows[0]);
         }
-        if (row !== wipeRow) await endFaults(name, lab);
+        if (row !== wipeRow) await endFaults(name, recipe, lab);
       });
     await sweep(name);
   });
