@@ -70,7 +70,11 @@ async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): 
 async function endFaults(name: string, recipe: string, lab: LabPage): Promise<void> {
   const { nodes } = await app.client.call('lab.inspect', { lab: name });
   await app.client.call('links.heal', { lab: name, force: true });
-  for (const { name: node, state, cut } of nodes) {
+  for (const { name: node, state, cut, disk } of nodes) {
+    // An ovsdb-server that has failed to write stays so until it restarts.
+    if (disk !== undefined && recipe.includes('ovn'))
+      for (const action of ['kill', 'start'] as const)
+        await app.client.call('node.act', { lab: name, node, action, force: true });
     // Pacemaker remembers that a disconnected node has lost the virtual address, until that node restarts.
     const reconnection =
       recipe === 'ovn-pacemaker' ? (['kill', 'reconnect', 'start'] as const) : (['reconnect'] as const);

@@ -69,10 +69,18 @@ test.each([
   expect(diagnoseRaftImpairment({ ...healthy, ...more })?.message ?? null).toBe(message);
 });
 
-test.each([
-  [{ answers: false, loggedError: { operation: 'open', reason: 'open failed (Permission denied)', quote } }],
-  [{ status: 'failed', loggedError: { operation: 'write', reason: 'Input/output error', quote } }],
-] as const)('an error that is not recognised is quoted, and gets no repair: %j', (more) => {
-  const { fix, remedies, quote: shown } = diagnoseRaftImpairment({ ...healthy, ...more }) ?? {};
+test('an error that is not recognised is quoted, and gets no repair', () => {
+  const loggedError = { operation: 'open', reason: 'open failed (Permission denied)', quote } as const;
+  const { fix, remedies, quote: shown } = diagnoseRaftImpairment({ ...healthy, answers: false, loggedError }) ?? {};
   expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);
 });
+
+test.each([null, { operation: 'write', reason: 'Input/output error', quote }] as const)(
+  'a server that has failed is offered a restart once its disk has space, if it has logged %j',
+  (loggedError) => {
+    expect(diagnoseRaftImpairment({ ...healthy, status: 'failed', loggedError })).toMatchObject({
+      fix: expect.stringMatching(/^When the disk of node-2 works again, restart the server there/),
+      remedies: [{ do: 'type', node: 'node-2', command: 'ovn-appctl -t /nb.ctl exit' }],
+    });
+  },
+);

@@ -27,7 +27,7 @@ export interface RaftServerEvidence {
  * Diagnoses why a Raft server cannot vote although it responds, or why it cannot start. Returns null if nothing is
  * wrong. The cases, in order:
  * - The server does not respond: it is only diagnosed if it has logged a failure to open its database.
- * - The server reports itself as `failed`: it cannot write.
+ * - The server reports itself as `failed`: a disk error has stopped it, and only a restart revives it.
  * - The server is the leader, or there is no leader: it is not impaired.
  * - The leader sees no problem with this follower: only a full disk impairs it.
  * - The leader sees a problem: the cause is a disk error if there is one. Otherwise the follower is unreachable or
@@ -39,16 +39,19 @@ export function diagnoseRaftImpairment(evidence: RaftServerEvidence): Impairment
   if (!answers) return loggedError?.operation === 'open' ? diagnoseStartFailure(node, short, loggedError) : null;
   const writeError = loggedError?.operation === 'write' ? loggedError : null;
   const isOutOfSpace = isDiskFull || writeError?.reason === noSpaceReason;
-  const buildWriteImpairment = (adviceIfFull: Advice): Impairment => ({
+  const buildWriteImpairment = (adviceIfFull: Advice, otherAdvice: Advice = adviseUnknownCause()): Impairment => ({
     cause: 'cannot-write',
     message: `${node} cannot write to ${short}${isOutOfSpace ? ': disk full' : ''}`,
-    ...(isOutOfSpace ? adviceIfFull : adviseUnknownCause()),
+    ...(isOutOfSpace ? adviceIfFull : otherAdvice),
     ...(writeError === null ? {} : { quote: writeError.quote }),
   });
   if (status === 'failed')
-    return buildWriteImpairment({
-      fix: `Free disk space on ${node}, then restart the server there: \`${formatServerRestartCommand(database, evidence.nodes, node)}\``,
-    });
+    return buildWriteImpairment(
+      {
+        fix: `Free disk space on ${node}, then restart the server there: \`${formatServerRestartCommand(database, evidence.nodes, node)}\``,
+      },
+      adviseRestart(evidence),
+    );
   // A leader with a full disk keeps its role until a write fails, so it is not impaired yet (see `predictions.ts`).
   if (leader === null || leader === node) return null;
   if (problemSeenByLeader === null)
@@ -73,14 +76,20 @@ export function diagnoseRaftImpairment(evidence: RaftServerEvidence): Impairment
  * The impairment of a follower whose fsync has failed. A follower only acknowledges entries once they are synced, and
  * only retries the fsync with the next write (ovsdb/log.c).
  */
-function buildSyncImpairment({ nodes, node, database }: RaftServerEvidence, { quote }: LoggedError): Impairment {
-  const command = formatServerRestartCommand(database, nodes, node);
+function buildSyncImpairment(evidence: RaftServerEvidence, { quote }: LoggedError): Impairment {
   return {
     cause: 'cannot-write',
-    message: `${node} could not sync its file of ${database.short}, and has stopped answering the leader`,
+    message: `${evidence.node} could not sync its file of ${evidence.database.short}, and has stopped answering the leader`,
+    ...adviseRestart(evidence),
+    quote,
+  };
+}
+
+function adviseRestart({ nodes, node, database }: RaftServerEvidence): AdviceWithRemedy {
+  const command = formatServerRestartCommand(database, nodes, node);
+  return {
     fix: `When the disk of ${node} works again, restart the server there: \`${command}\``,
     remedies: [{ do: 'type', node, command }],
-    quote,
   };
 }
 
