@@ -101,6 +101,16 @@ test('network, drill, walkthrough', async ({ page }) => {
   await sweep(name);
 });
 
+test('zones', async ({ page }) => {
+  const name = await app.deploy({ recipe: 'patroni', name: 'manual-4', zones: 'east=2,west=1' });
+  const lab = await open(page, name);
+  await expect(lab.verdict).toHaveText('Can lose any 1 node, but not east');
+  await page.getByRole('switch', { name: 'Keep writing' }).click();
+  await expect(lab.strip).toContainText(/acknowledged\s*[2-9]\d/);
+  await save('zones', await capture(page));
+  await sweep(name);
+});
+
 test('replication', async ({ page }) => {
   const name = await app.deploy({ recipe: 'postgres', name: 'manual-3' });
   const lab = await open(page, name);
