@@ -2,7 +2,7 @@ import { appendFile } from 'node:fs/promises';
 import type { Page } from '@playwright/test';
 import { explainUnhealthy } from '../../shared/verdict/health.ts';
 import { expect, freshName, test, useApp } from './app.ts';
-import { sweep } from './docker.ts';
+import { inNode, sweep } from './docker.ts';
 import { LabPage } from './lab-page.ts';
 import { expectFitsBoth, windows } from './layout/layout.ts';
 
@@ -66,13 +66,24 @@ async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): 
   expect.soft(await lab.incident.getByRole('img', { name: /^Fault \d/ }).count(), says).toBe(1);
 }
 
+/** Runs the commands that the warnings offer for a node, until the lab is healthy. */
+async function runOfferedCommands(name: string, node: string): Promise<void> {
+  await expect(async () => {
+    const view = await app.client.call('lab.inspect', { lab: name });
+    const offered = view.warnings.flatMap(({ remedies = [] }) => remedies).find((one) => one.do === 'type');
+    if (offered?.node === node) await inNode(name, node, 'bash', '-lc', offered.command);
+    expect(explainUnhealthy(view)).toBeNull();
+  }).toPass({ timeout: 90_000, intervals: [5000] });
+}
+
 /** Ends every fault that a row can cause, and waits until the lab is healthy. */
 async function endFaults(name: string, recipe: string, lab: LabPage): Promise<void> {
   const { nodes } = await app.client.call('lab.inspect', { lab: name });
   await app.client.call('links.heal', { lab: name, force: true });
   for (const { name: node, state, cut, disk } of nodes) {
     // An ovsdb-server that has failed to write stays so until it restarts.
-    if (disk !== undefined && recipe.includes('ovn'))
+    if (disk !== undefined && ['ovn-raft', 'microovn'].includes(recipe)) await runOfferedCommands(name, node);
+    else if (disk !== undefined && recipe.includes('ovn'))
       for (const action of ['kill', 'start'] as const)
         await app.client.call('node.act', { lab: name, node, action, force: true });
     // Pacemaker remembers that a disconnected node has lost the virtual address, until that node restarts.
