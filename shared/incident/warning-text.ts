@@ -37,7 +37,6 @@ const labSummaries: Readonly<Record<WarningCode, string>> = {
   'drill/interrupted': 'A drill was interrupted',
   'experiment/interrupted': 'An experiment was interrupted',
   'experiment/running': 'An experiment is running',
-  'lab/at-risk': 'Writes depend on single nodes',
   'proof/interrupted': 'A proof was interrupted',
   'proof/running': 'A proof is running',
 };

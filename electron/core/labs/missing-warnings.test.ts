@@ -60,3 +60,9 @@ test('advice on the size of the quorum does not hide that a fault has no known r
   const view = viewOf(dqlite(['up', 'up', 'silent']), [], [size, fault]);
   expect(said(view)).toEqual(['Even. Add a node.', 'Crashes. No repair is known.']);
 });
+
+test('an election that lasts is waited for, not called beyond repair', () => {
+  expect(said(viewOf(cluster(['up', 'up', 'up'], false)))).toEqual([
+    expect.stringMatching(/^Electing a leader: .*\. Wait for the election to end\./),
+  ]);
+});

@@ -72,6 +72,8 @@ export function withMissingWarnings(
 
 /** Chooses the advice for an amber or red headline for which no warning offers a repair. */
 function chooseFallbackFix({ healthy, databaseCells, detail }: ReturnType<typeof computeVerdict>): string {
+  if (databaseCells.some(({ quorum }) => quorum.state === 'no-leader'))
+    return 'Wait for the election to end. If it does not, the logs of the voters may say why.';
   if (!healthy) return 'No repair is known.';
   // With fewer than three members, a database cannot lose a node.
   const areAllDatabasesTooSmall = databaseCells.every(({ quorum }) => quorum.members.length < 3);
