@@ -132,7 +132,7 @@ test('Keep writing is switched on by keyboard, and the incident says what it has
   await expect(strip).toContainText(/lost\s*\?/);
   await expect(incident).not.toContainText('acknowledged');
   show({ lost: 2, atRisk: 36, atRiskGroups: [{ nodes: ['node-1'], count: 36 }] });
-  await expect(incident).toContainText(/2 acknowledged writes are lost.*36 acknowledged writes are only on node-1/s);
+  await expect(incident).toContainText(/2 acknowledged writes were lost.*36 acknowledged writes are only on node-1/s);
   await expectAccessible(page, 'Keep writing');
 });
 

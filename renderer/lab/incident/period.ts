@@ -6,6 +6,8 @@ import type { Millis } from '../../../shared/model/observed.ts';
 // `die` is a node's exit, and `restore` reconnects a cut node.
 const faultActions = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];
 const repairActions = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader', 'active', 'quorum'];
+/** The faults that no cluster brings about by itself. */
+const injectedActions = ['change', 'pause', 'cut'];
 
 /**
  * Builds the key of a node's or a database's fault, e.g. `node node-1 false`. The last word is `true` for a node's cut,
@@ -31,6 +33,7 @@ export function findIncidentStart(events: readonly LabEvent[]): Millis {
   const openFaults = new Set<string>();
   let startedAt = Infinity;
   let repairedAt = -Infinity;
+  let lastSignalled: string | null = null;
   for (const event of events) {
     const { type, action } = event;
     // The flight recorder has stopped or started observing, so repairs may have been missed. Faults of links and
@@ -39,6 +42,7 @@ export function findIncidentStart(events: readonly LabEvent[]): Millis {
       for (const key of openFaults) if (!isNodeFaultKey(key)) openFaults.delete(key);
     }
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
+    if (action === 'kill' || action === 'start') lastSignalled = action === 'kill' ? event.actor_name : null;
     const key = getFaultKey(event);
     if (repairActions.includes(action) && openFaults.has(key)) {
       openFaults.delete(key);
@@ -47,9 +51,11 @@ export function findIncidentStart(events: readonly LabEvent[]): Millis {
     // Destroying a node also ends its cut.
     if (action === 'destroy') openFaults.delete(buildFaultKey(event, { isAboutCut: true }));
     if (!faultActions.includes(action)) continue;
-    // A fault shortly after a repair belongs to the same period, because the repair may have caused it, e.g. a split
-    // brain after starting an old primary.
-    if (openFaults.size === 0 && getEventTime(event) - repairedAt >= changeSettleMs) startedAt = getEventTime(event);
+    // A fault shortly after a repair belongs to the same period if the repair may have caused it, e.g. a split brain
+    // after starting an old primary.
+    const isInjected = injectedActions.includes(action) || lastSignalled === event.actor_name;
+    const mayFollowFromRepair = !isInjected && getEventTime(event) - repairedAt < changeSettleMs;
+    if (openFaults.size === 0 && !mayFollowFromRepair) startedAt = getEventTime(event);
     openFaults.add(key);
   }
   return openFaults.size === 0 ? Infinity : startedAt;

@@ -1,32 +1,13 @@
 import { changeSettleMs, getEventTime } from '../../../shared/incident/onset.ts';
-import { formatLeadingRoles, getLeadingRole } from '../../../shared/incident/takeovers.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { findFencer } from '../../../shared/model/fencing.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
-import { hasElections } from '../../../shared/model/replication.ts';
-import { formatList } from '../../../shared/text/sentences.ts';
-import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../words.ts';
-import { findLastLeader, listLeadership, type LeadershipReport } from './leadership.ts';
+import { listLeaderChanges, listSecondPrimaries } from './leader-changes.ts';
+import type { Reaction } from './reaction.ts';
 import type { StoryInput } from './story-input.ts';
 
 const words = labWords.incident.reactions;
-
-/** The kinds of reaction. If the card has no room for all, it leaves out the last kinds first. */
-export const reactionKinds = ['writes', 'takeover', 'fencing', 'move', 'loss', 'detail'] as const;
-
-/** Something that the cluster or its client was observed to do during an incident. */
-export interface Reaction {
-  readonly kind: (typeof reactionKinds)[number];
-  readonly text: string;
-  readonly at: Millis;
-  readonly icon: 'leader' | 'active' | 'ok' | 'danger' | 'dot';
-  /** For a takeover: that of its slowest database. */
-  readonly takeover?: LeadershipReport;
-}
-
-/** The same change in several databases within this time is one reaction. */
-const simultaneousMs = 1000;
 
 /** Lists the reactions since a time, oldest first. */
 export function listReactions(input: StoryInput, since: Millis): readonly Reaction[] {
@@ -39,6 +20,7 @@ export function listReactions(input: StoryInput, since: Millis): readonly Reacti
     ...listWriteChanges(input, since),
     ...listFencings(input),
     ...listLeaderChanges(input, since),
+    ...listSecondPrimaries(input, since),
     ...listMoves(input),
     ...details,
   ]
@@ -53,9 +35,9 @@ function listWriteChanges({ writePauses }: StoryInput, since: Millis): readonly 
   return [...longest, ...writePauses.filter(({ to }) => to === null)].flatMap(({ from, to }): Reaction[] => {
     // A pause counts from the last acknowledged write, which was just before the fault.
     const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger' };
-    const resumption: Reaction[] =
-      to === null ? [] : [{ kind: 'writes', text: words.writesResumed, at: to, icon: 'ok' }];
     const hasEarlierCause = from < since - changeSettleMs;
+    const text = hasEarlierCause ? words.writesResumedAfterEarlierOutage : words.writesResumed;
+    const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok' }];
     return hasEarlierCause ? resumption : [stop, ...resumption];
   });
 }
@@ -69,63 +51,10 @@ function listFencings({ lab, faults }: StoryInput): readonly Reaction[] {
   });
 }
 
-function listLeaderChanges(input: StoryInput, since: Millis): readonly Reaction[] {
-  const {
-    lab: { databases },
-    events,
-  } = input;
-  const changes = databases
-    .flatMap((database) => listLeadership(database, events))
-    .filter(({ at, previous }) => at >= since && previous !== undefined)
-    .map((change) => dateByFirstWrite(change, input))
-    .toSorted((a, b) => a.at - b.at);
-  const groups: [LeadershipReport, ...LeadershipReport[]][] = [];
-  for (const change of changes) {
-    const group = groups.find(
-      ([{ leader, at, database }]) =>
-        leader === change.leader &&
-        change.at - at < simultaneousMs &&
-        getLeadingRole(database) === getLeadingRole(change.database),
-    );
-    if (group === undefined) groups.push([change]);
-    else group.push(change);
-  }
-  return groups.map((group): Reaction => {
-    const [first] = group;
-    const changed = databases.filter((one) => group.some(({ database }) => database === one));
-    if (first.leader == null) {
-      const text = words.lostLeader(
-        changed.map(({ short }) => short),
-        getLeadingRole(first.database),
-      );
-      return { kind: 'loss', text, at: first.at, icon: 'dot' };
-    }
-    const takeover = group.at(-1) ?? first;
-    const isSameLeader = group.every(({ leader, previous }) => leader === previous);
-    const text = words.became(first.leader, formatLeadingRoles(changed, databases), isSameLeader);
-    return {
-      kind: 'takeover',
-      text,
-      at: takeover.at,
-      icon: hasElections(first.database) ? 'leader' : 'active',
-      takeover,
-    };
-  });
-}
-
-/** A client can notice a new leader before the next poll does. The takeover was then just before its first write. */
-function dateByFirstWrite(change: LeadershipReport, { writePauses, writtenDatabase }: StoryInput): LeadershipReport {
-  const resumedAt = writePauses.findLast(({ to }) => to !== null && to <= change.at)?.to ?? Infinity;
-  const wasPolledLate = change.at >= resumedAt && change.at - resumedAt < changeSettleMs;
-  return wasPolledLate && change.leader !== null && change.database.id === writtenDatabase
-    ? { ...change, at: resumedAt - 1 }
-    : change;
-}
-
 /** Describes any other event that is a reaction. Returns null for the rest. */
-function describeEvent(event: LabEvent, { lab, faults, events }: StoryInput): Reaction | null {
+function describeEvent(event: LabEvent, { lab, faults }: StoryInput): Reaction | null {
   const { type, action, actor_id: id, actor_name: name } = event;
-  const { node = '', nodes = '', is = '', was = '' } = event.attributes;
+  const { node = '', is = '', was = '' } = event.attributes;
   const build = (kind: Reaction['kind'], text: string): Reaction => ({
     kind,
     text,
@@ -141,11 +70,6 @@ function describeEvent(event: LabEvent, { lab, faults, events }: StoryInput): Re
   const database = type === 'database' ? lab.databases.find((one) => one.id === id) : undefined;
   if (database === undefined) return null;
   if (action === 'no-quorum') return build('loss', words.lostQuorum(database.short));
-  if (action === 'split' && !faults.some(({ warnings }) => warnings.some(({ code }) => code === 'database/split'))) {
-    const promoted = nodes.split(', ').filter((one) => one !== findLastLeader(database, events, getEventTime(event)));
-    const text = words.became(formatList(promoted), `a second ${getRolePhrases(database).activeNoun}`, false);
-    return { ...build('takeover', text), icon: 'active' };
-  }
   const isFaulty = faults.some(({ nodes }) => nodes.includes(node));
   return action === 'server' && is === 'stopped' && !isFaulty
     ? build('loss', words.serverStopped(database.short, node))

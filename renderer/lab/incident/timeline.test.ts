@@ -83,7 +83,9 @@ it('keeps the outage when a shorter one follows it', () => {
 
 it('does not blame a fault for an outage that began long before it', () => {
   const rows = tell(buildLab([killed(10)]), failover(16), [kill], { from: at(3), to: at(27) });
-  expect(rows.filter((row) => row.includes('Writes'))).toEqual(['+17 Writes resumed']);
+  expect(rows.filter((row) => row.includes('Writes'))).toEqual([
+    '+17 Writes resumed after an outage that began earlier',
+  ]);
 });
 
 it('has a takeover above the first write after it, even if the client noticed it first', () => {
@@ -158,4 +160,37 @@ it('does not blame a recent wipe for a fault after the server has come back', ()
   const lab = buildLab([], { warnings: [{ code: 'member/clock', node: 'node-2', message: 'Its clock is off.' }] });
   const back = database(960, 'server', { node: 'node-2', was: 'stopped', is: 'responding' });
   expect(tell(lab, [back], [did(950, 'wipe', 'node-2')])).toContain('1 Its clock is off.');
+});
+
+it('begins a new incident with a fault that the user injects just after a repair', () => {
+  const node = (seconds: number, action: string) => buildRecorderEvent(seconds, 'node', action, 'node-3');
+  const events = [...before, node(4, 'pause'), node(8, 'unpause'), node(10, 'cut')];
+  const history = [did(4, 'pause', 'node-3'), did(8, 'resume', 'node-3'), did(10, 'cut', 'node-3')];
+  expect(tell(buildLab([{}, {}, { cut: true }]), events, history)).toEqual([
+    '1 You disconnected node-3',
+    '- node-1 is still the leader',
+  ]);
+});
+
+it('does not call it a takeover when a disconnected node elects itself', () => {
+  const events = [...before, buildRecorderEvent(10, 'node', 'cut', 'node-3'), leads(12, 'node-3'), leads(14, 'node-2')];
+  expect(tell(buildLab([{}, {}, { cut: true }]), events, [did(10, 'cut', 'node-3')])).toEqual([
+    '1 You disconnected node-3',
+    '+4 node-2 became the leader',
+  ]);
+});
+
+it('names the databases that have got a second primary, once', () => {
+  const nbSplit = activeBackup(['cut', 'active', 'backup'], 2, { promotedBy: 'Pacemaker' });
+  const databases = [nbSplit, { ...nbSplit, id: 'sb', short: 'OVN SB' }];
+  const events = [
+    opened(0),
+    ...databases.map(({ id }) => ({ ...database(1, 'active', { node: 'node-1' }), actor_id: id })),
+    buildRecorderEvent(10, 'node', 'cut', 'node-1'),
+    ...databases.map(({ id }) => ({ ...database(15, 'split', { nodes: 'node-1, node-2' }), actor_id: id })),
+  ];
+  expect(tell(buildLab([{ cut: true }], { databases }), events, [did(10, 'cut', 'node-1')])).toEqual([
+    '1 You disconnected node-1',
+    '+5 node-2 became a second active copy of OVN NB and OVN SB',
+  ]);
 });

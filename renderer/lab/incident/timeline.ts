@@ -12,7 +12,8 @@ import { listCauses, type Cause } from './causes.ts';
 import { explainWait } from './explain-wait.ts';
 import { findLeaderAt, type LeadershipReport } from './leadership.ts';
 import { findIncidentStart } from './period.ts';
-import { listReactions, reactionKinds, type Reaction } from './reactions.ts';
+import { reactionKinds, type Reaction } from './reaction.ts';
+import { listReactions } from './reactions.ts';
 import type { StoryInput } from './story-input.ts';
 
 const words = labWords.incident;

@@ -42,7 +42,11 @@ export const incidentWords = {
     reactions: {
       writesStopped: 'Writes stopped',
       writesResumed: 'Writes resumed',
+      writesResumedAfterEarlierOutage: 'Writes resumed after an outage that began earlier',
       became: (node: string, role: string, isAgain: boolean) => `${node} became ${role}${isAgain ? ' again' : ''}`,
+      /** @param databases empty if the lab has only one */
+      secondPrimary: (noun: string, databases: readonly string[]) =>
+        `a second ${noun}${databases.length === 0 ? '' : ` of ${formatList(databases)}`}`,
       remains: (node: string, role: string) => `${node} is still ${role}`,
       lostLeader: (databases: readonly string[], theRole: string) =>
         `${formatList(databases)} lost ${theRole.replace('the', plural(databases.length, 'its', 'their'))}`,

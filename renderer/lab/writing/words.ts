@@ -21,7 +21,7 @@ export const writingWords = {
   risks: {
     noneLost: 'No acknowledged write is lost.',
     lost: (writes: number) =>
-      `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} lost.`,
+      `${formatCountWithNoun(writes, 'acknowledged write was', 'acknowledged writes were')} lost since Keep writing began.`,
     onlyOnNodes: (writes: number, nodes: readonly string[]) =>
       `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} only on ${nodes.length === 0 ? 'one node' : formatNodeList(nodes)}.`,
   },

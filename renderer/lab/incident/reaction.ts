@@ -1,0 +1,15 @@
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { LeadershipReport } from './leadership.ts';
+
+/** The kinds of reaction. If the card has no room for all, it leaves out the last kinds first. */
+export const reactionKinds = ['writes', 'takeover', 'fencing', 'move', 'loss', 'detail'] as const;
+
+/** Something that the cluster or its client was observed to do during an incident. */
+export interface Reaction {
+  readonly kind: (typeof reactionKinds)[number];
+  readonly text: string;
+  readonly at: Millis;
+  readonly icon: 'leader' | 'active' | 'ok' | 'danger' | 'dot';
+  /** For a takeover: that of its slowest database. */
+  readonly takeover?: LeadershipReport;
+}
