@@ -4,7 +4,8 @@ import type { LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import { isUnusableReplica } from '../verdict/warning-kinds.ts';
-import { compareByTime, type IncidentFault } from './faults.ts';
+import { compareByTime } from './faults.ts';
+import type { IncidentFault } from './incident-fault.ts';
 import { changeSettleMs, getEventTime } from './onset.ts';
 
 const trialKinds = ['drill', 'experiment', 'prove'] as const;

@@ -3,7 +3,8 @@ import type { StoredIncident } from '../model/incident.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
-import { isAftermath, type IncidentFault } from './faults.ts';
+import { isAftermath } from './faults.ts';
+import type { IncidentFault } from './incident-fault.ts';
 import { changeSettleMs } from './onset.ts';
 
 type RecordedFaults = StoredIncident['faults'];

@@ -1,5 +1,6 @@
 import { isDuringAct, isTrialKind, type AttributedFault, type UserAct } from '../../../shared/incident/acts.ts';
-import { compareByTime, findTwoSides } from '../../../shared/incident/faults.ts';
+import { compareByTime } from '../../../shared/incident/faults.ts';
+import { findTwoSides } from '../../../shared/incident/link-faults.ts';
 import { formatNodesOrZones, listWholeZones } from '../../../shared/incident/node-names.ts';
 import { changeSettleMs } from '../../../shared/incident/onset.ts';
 import { formatLeadingRoles } from '../../../shared/incident/takeovers.ts';

@@ -1,0 +1,90 @@
+import type { DatabaseView } from '../model/database.ts';
+import type { LabEvent } from '../model/event.ts';
+import type { Millis } from '../model/observed.ts';
+import type { Warning } from '../model/warning.ts';
+import { formatNodeList } from '../text/link-summary.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { getRolePhrases } from '../verdict/role-phrases.ts';
+import { getTally } from '../verdict/quorum.ts';
+import { findOnsetTime, getEventTime } from './onset.ts';
+import { formatWarningTitle, getFirstSentence, summariseWarning } from './warning-text.ts';
+import { isServerDownWarning } from '../verdict/warning-kinds.ts';
+import type { IncidentFault, FaultInput } from './incident-fault.ts';
+import { groupBy } from './group-by.ts';
+
+/** Whether a warning only outlasts a fault that has ended. */
+export const isRecovering = ({ recoversFrom }: Warning) => recoversFrom !== undefined;
+
+/**
+ * Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. All nodes
+ * that only recover from an earlier fault are one fault together.
+ */
+export function buildWarningFaults(
+  warnings: readonly Warning[],
+  { databases }: FaultInput,
+  events: readonly LabEvent[],
+): readonly IncidentFault[] {
+  const getKey = ({ node, code }: Warning) => `warning ${node ?? code}`;
+  const groups = groupBy(warnings, getKey);
+  const recoveries = groups.filter((group) => group.every(isRecovering));
+  const faults = groups
+    .filter((group) => !recoveries.includes(group))
+    .map((causes): IncidentFault => {
+      const [first] = causes;
+      const { node, code } = first;
+      const database = databases.find(({ id }) => id === first.database);
+      const summary = summariseWarning(first, databases);
+      return {
+        key: getKey(first),
+        kind: 'warning',
+        nodes: node === undefined ? [] : [node],
+        stateText: summary ?? formatWarningTitle(first),
+        eventText: summary ?? getFirstSentence(first),
+        at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
+        warnings: causes,
+        ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
+      };
+    });
+  return recoveries.length === 0 ? faults : [...faults, buildRecoveryFault(recoveries.flat())];
+}
+
+/** Builds the one fault of all nodes that recover. It has no time, since it is only the rest of an earlier fault. */
+function buildRecoveryFault(warnings: readonly Warning[]): IncidentFault {
+  const nodes = [...new Set(warnings.flatMap(({ node }) => node ?? []))].toSorted((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
+  const state = warnings.every(({ recoversFrom }) => recoversFrom === 'start')
+    ? `${plural(nodes.length, 'is', 'are')} starting`
+    : `${plural(nodes.length, 'has', 'have')} not recovered yet`;
+  const text = `${formatNodeList(nodes)} ${state}`;
+  return { key: 'recovery', kind: 'warning', nodes, stateText: text, eventText: text, at: null, warnings };
+}
+
+/** Returns when the server of a warning stopped responding, or null if the present recording does not show that. */
+function findServerLossTime({ node, database }: Warning, events: readonly LabEvent[]): Millis | null {
+  const change = events.findLast(
+    ({ type, action, actor_id, attributes }) =>
+      type === 'recorder' ||
+      (action === 'server' &&
+        attributes['node'] === node &&
+        actor_id === (database ?? actor_id) &&
+        [attributes['was'], attributes['is']].includes('responding')),
+  );
+  return change?.attributes['was'] === 'responding' ? getEventTime(change) : null;
+}
+
+/** Says which node became the second primary of a split brain, and when, if the events show that. */
+function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<IncidentFault, 'eventText' | 'at'> {
+  const { leaders } = getTally(database);
+  const phrases = getRolePhrases(database);
+  const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
+  // The attribute `was` lists the leaders before the event.
+  const earlierLeaders = event?.attributes['was']?.split(', ') ?? [];
+  const newLeaders = leaders.filter((node) => !earlierLeaders.includes(node));
+  if (newLeaders.length !== 1 || leaders.length !== 2)
+    return { eventText: phrases.formatActiveNodes(leaders), at: null };
+  return {
+    eventText: `${formatList(newLeaders)} became a second ${phrases.activeNoun}`,
+    at: findOnsetTime(event, events),
+  };
+}
