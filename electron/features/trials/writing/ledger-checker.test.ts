@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
-import { isWriteAtRisk } from './ledger-checker.ts';
+import { isWriteAtRisk, updateWritesAtRisk } from './ledger-checker.ts';
 
 it.each([
   ['active', ['node-1', 'node-3'], false],
@@ -10,4 +10,13 @@ it.each([
   expect(isWriteAtRisk({ replicaNodes: new Set(on) }, activeBackup([primary, 'backup', 'backup']).replicas, [])).toBe(
     expected,
   );
+});
+
+it('ends the risk of a write that has reached all replicas, even in a round that missed one', () => {
+  const writes = [
+    ['node-1', 'node-2', 'node-3'],
+    ['node-1', 'node-2'],
+  ].map((on) => ({ replicaNodes: new Set(on), isAtRisk: true }));
+  updateWritesAtRisk(writes, activeBackup(['active', 'backup', 'backup']).replicas, [], false);
+  expect(writes.map(({ isAtRisk }) => isAtRisk)).toEqual([false, true]);
 });

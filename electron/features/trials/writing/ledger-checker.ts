@@ -133,10 +133,8 @@ export class LedgerChecker {
     this.#recordLostWrites(missingWrites, replicas);
     if (didAnySideRespond && !isInconclusive(database, writes, missingWrites)) lastCheckedAt.lost = startedAt;
     const wereRespondingReplicasRead = replicas.every((replica) => this.#wasRead(replica) || !replica.answers);
-    if (wereRespondingReplicasRead) {
-      for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.nodesBySide);
-      lastCheckedAt.atRisk = startedAt;
-    }
+    updateWritesAtRisk(writesToPoll, replicas, round.nodesBySide, wereRespondingReplicasRead);
+    if (wereRespondingReplicasRead) lastCheckedAt.atRisk = startedAt;
     ledger.forgetSafeWrites(
       replicas.map(({ node }) => node),
       startedAt,
@@ -251,6 +249,22 @@ export class LedgerChecker {
       if (hasServer) this.#readers.set(node, new ReplicaReader(client, node));
     }
     await Promise.all([...this.#readers.values()].map((reader) => reader.poll(writes, clients.probeSeries)));
+  }
+}
+
+/**
+ * Decides which writes are at risk. A round that could not read every responding replica proves no risk, but can still
+ * find that a write has reached all replicas.
+ */
+export function updateWritesAtRisk(
+  writes: readonly Pick<TrackedWrite, 'replicaNodes' | 'isAtRisk'>[],
+  replicas: readonly Replica[],
+  nodesBySide: CheckRound['nodesBySide'],
+  wereRespondingReplicasRead: boolean,
+): void {
+  for (const write of writes) {
+    const isEverywhere = replicas.every(({ node }) => write.replicaNodes.has(node));
+    if (wereRespondingReplicasRead || isEverywhere) write.isAtRisk = isWriteAtRisk(write, replicas, nodesBySide);
   }
 }
 
