@@ -220,7 +220,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'lab.drill': ({ lab, ...request }) => trials.startDrill(lab, request),
       'drill.repair': ({ runId }) => trials.repair(runId),
       'experiment.list': ({ lab }) => trials.listExperiments(lab),
-      'experiment.preview': ({ lab, source }) => trials.previewExperiment(lab, source),
+      'experiment.preview': ({ lab, source, application }) => trials.previewExperiment(lab, source, application),
       'lab.experiment': ({ lab, ...request }) => trials.startExperiment(lab, request),
       'experiment.report': ({ id }) => results.readExperimentReport(id),
       'result.report': ({ kind, id }) => results.readReport(kind, id),

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { createRecipeStore } from './all-recipes.ts';
+import { Applications } from '../features/applications/applications.ts';
 import { Captures } from '../features/captures/captures.ts';
 import { openCapture, type OpenCapture } from '../features/captures/open-capture.ts';
 import { Challenges } from '../features/challenges/challenges.ts';
@@ -100,6 +101,8 @@ export interface Workbench {
   readonly recipes: Catalogue;
   /** Opens a packet capture whose packets are streamed as they arrive. */
   readonly openCapture: OpenCapture;
+  /** Runs the user's applications, whose streams bypass the handlers. */
+  readonly applications: Applications;
   /** The records of running trials, for a recipe test, which creates its labs through RPC calls. */
   readonly openTrials: OpenTrials;
   /** Runs a background job in this process. @throws LabError */
@@ -288,6 +291,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const forwards = new Forwards({ client: userClient, engine, labs, recipes });
   const labFiles = new LabFiles({ client: userClient, engine, recipes });
   const downloads = new Downloads(engine);
+  const applications = new Applications((lab) => runs.getLabDeps(lab), history);
   const handlers = createHandlers({
     engine,
     health,
@@ -306,7 +310,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     captureResults,
     ...(options.storesIncidents === true && { incidents }),
     keepWriting: keepWritingService,
-    trials: new Trials(runs, { openTrials, results }),
+    trials: new Trials(runs, { openTrials, results }, applications),
     results,
     history,
     damagedFiles: new DamagedFiles(getStateFolder(thisHost())),
@@ -343,6 +347,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     history,
     recipes,
     openCapture: openLabCapture,
+    applications,
     openTrials,
     runJob,
     work,

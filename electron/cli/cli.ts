@@ -11,6 +11,7 @@ import { formatJsonOutput, type OutputName, type OutputSource } from './json/out
 import { getUserShell } from './process/user-shell.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 import type { OpenTrials } from '../features/trials/open-trials.ts';
+import type { Applications } from '../features/applications/applications.ts';
 
 /**
  * The context that every command of the command line receives: the backend's client, the standard streams and the abort
@@ -24,12 +25,14 @@ export interface CliContext {
    */
   readonly directClient: Pick<BackendClient, 'call' | 'subscribe'>;
   /** Direct access to the engine, for the commands that stream a process's bytes: `exec` and `shell`. */
-  readonly engine: LabListing & NodeAccess & Pick<Engines, 'getForLab'>;
+  readonly engine: LabListing & NodeAccess & Pick<Engines, 'getForLab' | 'getByTarget' | 'networks'>;
   /**
    * Starts a packet capture. It bypasses `client`, because the program that reads the output of `quorate capture` can
    * be slow.
    */
   readonly openCapture: OpenCapture;
+  /** Runs the application of `quorate run`. It bypasses `client` for the same reason. */
+  readonly applications: Applications;
   /** Opens the trials of `quorate recipe test`. */
   readonly openTrials: OpenTrials;
   /** The command history, for the one change that bypasses `client`: a repair that is a command in a node. */
@@ -52,7 +55,7 @@ export interface CliContext {
  * The smaller context of a command that only passes bytes to and from a node, and so does not start the whole backend.
  */
 export interface EngineCliContext extends Pick<CliContext, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
-  readonly engine: CliContext['engine'] & Pick<Engines, 'getByTarget' | 'networks'>;
+  readonly engine: CliContext['engine'];
   /** Searches for a container engine, and returns its health. */
   readonly detectEngine: () => Promise<EngineHealth>;
   /** Starts the whole backend for the duration of one request. */

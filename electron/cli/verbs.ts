@@ -31,6 +31,7 @@ export { addRecipe, showRecipe } from './recipes/add.ts';
 export { removeRecipe } from './recipes/remove.ts';
 export { runRepairCommand } from './repair/repair.ts';
 export { runReportCommand } from './labs/report.ts';
+export { runApplicationCommand } from './run/run.ts';
 export { runShellCommand } from './nodes/shell.ts';
 export { runRecipesCommand, runScriptCommand } from './labs/show.ts';
 export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './labs/snapshot.ts';

@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
 import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { EngineClients } from './clients.ts';
 import type {
   EngineEvent,
   FoundResources,
@@ -209,6 +210,7 @@ export interface Engine extends LabListing, NodeAccess {
   readonly nodes: EngineNodes;
   readonly links: EngineLinks;
   readonly sidecars: EngineSidecars;
+  readonly clients: EngineClients;
   readonly volumes: EngineVolumes;
   readonly snapshots: EngineSnapshots;
   close(): void;

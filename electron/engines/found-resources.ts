@@ -61,8 +61,12 @@ export interface FoundNetwork {
   readonly lab: string;
   readonly subnet: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** The link faults (see `EngineLinks`) that are in effect. Absent if there are none. */
+  /** The link faults (see `EngineLinks`) that are in effect between nodes. Absent if there are none. */
   readonly links?: readonly LinkState[];
+  /** The client nodes (see `EngineClients`) in this network. Absent if there are none. */
+  readonly clients?: readonly FoundNode[];
+  /** The link faults that have one of `clients` at an end. */
+  readonly clientLinks?: readonly LinkState[];
   /** The engine target that the network is on. Only set while several engines are in use. */
   readonly place?: TargetInUse;
 }
@@ -83,7 +87,8 @@ export interface EngineEvent {
    * One of `create`, `start`, `die`, `kill`, `stop`, `pause`, `unpause`, `destroy`, `oom`, or:
    * - `connect`, `disconnect` (kind `node`): also emitted each time the node starts and exits.
    * - `unreachable`, `reachable`: the host of a node was lost or is back.
-   * - `links` (kind `network`): the lab's link faults may have changed; `name` and `id` can be those of a sidecar.
+   * - `links` (kind `network`): the lab's link faults or client nodes may have changed; `name` and `id` can be those
+   *   of a sidecar.
    * Podman reports no `stop`, and no `create` or `destroy` for networks.
    */
   readonly action: string;

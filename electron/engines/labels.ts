@@ -67,9 +67,18 @@ export const labelKeys = {
   sidecarLab: 'io.quorate.sidecar-of',
   /** On a sidecar: the faults that it applies, as JSON of `LabLink[]`. */
   linkFaults: 'io.quorate.links',
+  /** On a client node: the image of the user's application. */
+  applicationImage: 'io.quorate.application',
+  /** On a client node with a proxy: the proxy's title. */
+  proxy: 'io.quorate.proxy',
+  /** On a client node: the name of the run that it belongs to, by which a later run finds out that it was abandoned. */
+  run: 'io.quorate.run',
   /** Version of this set of labels. */
   version: 'io.quorate.version',
 } as const;
+
+/** The value of the label `sidecar` on a client node, which runs the user's application. */
+export const clientPurpose = 'client';
 
 const labelVersion = '1';
 

@@ -1,12 +1,15 @@
 import { assertNever, LabError } from '../errors.ts';
+import { withClientsAsNodes, type NamedClient } from '../model/client-node.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { listMainDatabases, type ResolvedNode } from '../verdict/roles.ts';
 import { expandZones, resolveTargets, type LabWithZones } from '../verdict/targets.ts';
+import { copyLinkFaults } from './client-side.ts';
 
 /** The parts of a `LabView` that planning a partition needs. */
 export interface PartitionedLab extends LabWithZones {
   readonly nodes: readonly (LabWithZones['nodes'][number] & { readonly auxiliary?: string })[];
+  readonly clients?: readonly NamedClient[];
 }
 
 export interface PlannedPartition {
@@ -14,6 +17,8 @@ export interface PlannedPartition {
   readonly title: string;
   /** The directions that lose all packets, on all networks. */
   readonly links: readonly LinkInput[];
+  /** The same for the links of client nodes, which are not in `links`. Missing if the lab has none. */
+  readonly clientLinks?: readonly LinkInput[];
 }
 
 /** Lists the nodes, roles and zones in a partition. If it needs a node and names none, that is the leader. */
@@ -43,7 +48,8 @@ function replaceNodeReferences(partition: Partition, nodes: readonly ResolvedNod
 
 /**
  * Computes the link cuts that form a partition. Auxiliary nodes keep all their links unless they are named, like
- * clients that reach both sides. A zone can stand for any node.
+ * clients that reach both sides. A client node stays with the majority unless it is named. A zone can stand for any
+ * node, and includes its client nodes.
  * - `groups`: no group reaches another. Members that are not named form one more group.
  * - `isolate`: the node is cut from all other members.
  * - `bridge`: two halves that do not reach each other, and the node, which reaches both.
@@ -52,23 +58,72 @@ function replaceNodeReferences(partition: Partition, nodes: readonly ResolvedNod
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
 export function planPartition(lab: PartitionedLab, requested: Partition): PlannedPartition {
-  const partition = replaceNodeReferences(requested, resolvePartitionNodes(lab, requested));
-  const { title, links } = planResolvedPartition(lab, partition);
-  const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
-  const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
+  const labWithClients = withClientsAsNodes(lab);
+  const partition = replaceNodeReferences(requested, resolvePartitionNodes(labWithClients, requested));
+  const { title, links: cuts } = planResolvedPartition(labWithClients, partition);
+  const namedNodes = expandZones(labWithClients, listNodeReferences(partition));
+  const isCut = (name: string) => cuts.some(({ from, to }) => from === name || to === name);
   const uncutAuxiliaries = lab.nodes
-    .filter(({ name, auxiliary }) => auxiliary !== undefined && !isCut(name) && !isBridge(name))
+    .filter(({ name, auxiliary }) => auxiliary !== undefined && !isCut(name) && !namedNodes.includes(name))
     .map(({ name }) => name);
-  if (uncutAuxiliaries.length === 0) return { title, links };
+  const auxiliaryNotes =
+    uncutAuxiliaries.length === 0
+      ? []
+      : [`${formatList(uncutAuxiliaries)} ${plural(uncutAuxiliaries.length, 'keeps its', 'keep their')} links`];
+  const clients = (lab.clients ?? []).map(({ name }) => name);
+  if (clients.length === 0) return { title: [title, ...auxiliaryNotes].join('; '), links: cuts };
+  const members = listMembers(lab);
+  const isOfClient = ({ from, to }: LinkInput) => clients.includes(from) || clients.includes(to);
+  const links = cuts.filter((cut) => !isOfClient(cut));
+  const unnamedClients = clients.filter((name) => !namedNodes.includes(name));
+  const majorityMember = findMajorityMember(partition, members, links, namedNodes);
+  const followingCuts = unnamedClients.flatMap((client) =>
+    majorityMember === undefined ? [] : copyLinkFaults(links, majorityMember, client),
+  );
+  // A load balancer would otherwise connect a client to the members that it was cut from.
+  const balancerCuts = clients
+    .filter((client) => members.every((member) => cuts.some(({ from, to }) => from === client && to === member)))
+    .flatMap((client) => splitBothWays([[client], uncutAuxiliaries]).links);
+  const clientNotes =
+    followingCuts.length === 0
+      ? []
+      : [
+          `${formatList(unnamedClients)} ${plural(unnamedClients.length, 'stays', 'stay')} with ${formatList(members.filter((member) => !followingCuts.some(({ from, to }) => from === member || to === member)))}`,
+        ];
   return {
-    title: `${title}; ${formatList(uncutAuxiliaries)} ${plural(uncutAuxiliaries.length, 'keeps its', 'keep their')} links`,
+    title: [title, ...clientNotes, ...(links.length === 0 ? [] : auxiliaryNotes)].join('; '),
     links,
+    clientLinks: [...cuts.filter(isOfClient), ...followingCuts, ...balancerCuts],
   };
+}
+
+const listMembers = ({ nodes }: PartitionedLab): readonly string[] =>
+  nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+
+/**
+ * Finds a member of the majority: one with the fewest cuts, apart from a bridge. In a tie, it is the last that was not
+ * named. A ring has none.
+ */
+function findMajorityMember(
+  partition: Partition,
+  members: readonly string[],
+  cuts: readonly LinkInput[],
+  namedNodes: readonly string[],
+): string | undefined {
+  if (partition.shape === 'ring') return undefined;
+  const countCuts = (member: string) => cuts.filter(({ from, to }) => from === member || to === member).length;
+  return [
+    ...namedNodes.filter((name) => members.includes(name)),
+    ...members.filter((name) => !namedNodes.includes(name)),
+  ]
+    .filter((member) => partition.shape !== 'bridge' || !namedNodes.includes(member))
+    .toSorted((a, b) => countCuts(b) - countCuts(a))
+    .at(-1);
 }
 
 /** Plans the cuts of a partition whose roles are already resolved to node names. */
 function planResolvedPartition(lab: PartitionedLab, partition: Partition): PlannedPartition {
-  const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+  const members = listMembers(lab);
   if (partition.shape === 'groups') {
     const groups = completeGroups(
       members,

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
+import { applicationOutcomes, applicationReport, type ApplicationRequest } from './application.ts';
 import type { LinkInput } from './link.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
@@ -24,6 +25,8 @@ export interface ExperimentRequest {
   readonly source: ExperimentSource;
   /** Whether an action may erase data that the test clients did not write. */
   readonly force: boolean;
+  /** The user's application, which then runs during the experiment. */
+  readonly application?: ApplicationRequest | undefined;
 }
 
 /** The description of an experiment that ships with Quorate. */
@@ -211,6 +214,8 @@ export const experimentView = v.object({
   stale: list(v.object({ node: v.string(), ms: v.number(), age: v.number() })),
   /** What the experiment could not restore or remove, with one sentence for each item. */
   left: list(v.string()),
+  /** The user's application. Missing if the experiment has none, or it has not started. */
+  application: v.exactOptional(applicationReport),
 });
 export type ExperimentView = v.InferOutput<typeof experimentView>;
 
@@ -252,6 +257,10 @@ export const storedExperiment = v.object({
   longestGap: v.number(),
   /** The median latency of the client with most acknowledged writes. */
   latency: nullableNumber,
+  /** Missing if the experiment had no application. */
+  application: v.exactOptional(
+    v.object({ name: v.string(), image: v.string(), outcome: v.picklist(applicationOutcomes), summary: v.string() }),
+  ),
 });
 export type StoredExperiment = v.InferOutput<typeof storedExperiment>;
 
@@ -260,6 +269,7 @@ export function toStoredExperiment(view: ExperimentView): StoredExperiment | nul
   const { id, lab, recipe, settings, name, title, seed, at, duration, verdict, complete, writes, clients } = view;
   if (at === null || verdict === null) return null;
   const { acknowledged, refused, unknown, lost } = writes;
+  const { application } = view;
   const gapLengths = view.gaps.map(({ from, to }) => to - from);
   const [busiestClient] = clients.toSorted((a, b) => b.acknowledged - a.acknowledged);
   const maxAges = clients.flatMap(({ maxAge }) => maxAge ?? []);
@@ -284,5 +294,13 @@ export function toStoredExperiment(view: ExperimentView): StoredExperiment | nul
     withoutWrites: gapLengths.reduce((sum, gap) => sum + gap, 0),
     longestGap: Math.max(0, ...gapLengths),
     latency: busiestClient?.latency?.median ?? null,
+    ...(application && {
+      application: {
+        name: application.name,
+        image: application.image,
+        outcome: application.outcome ?? 'interrupted',
+        summary: application.summary ?? '',
+      },
+    }),
   };
 }

@@ -1,3 +1,4 @@
+import type { ClientNodeView } from './client-node.ts';
 import type { DatabaseView } from './database.ts';
 import type { EntitiesView } from './entity.ts';
 import type { NodeEvidence } from './evidence.ts';
@@ -54,6 +55,8 @@ export interface LabView {
   readonly observed: boolean;
   /** The containers or virtual machines, according to the engine. */
   readonly nodes: readonly NodeView[];
+  /** The containers of `quorate run`. Missing if there are none. */
+  readonly clients?: readonly ClientNodeView[];
   /** The networks between the nodes. */
   readonly networks: readonly NetworkView[];
   readonly tunnels: readonly TunnelView[];

@@ -1,3 +1,4 @@
+import type { Application } from './application.ts';
 import type { Millis } from './common.ts';
 import type { Problem } from './files.ts';
 
@@ -110,6 +111,8 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly stale: readonly { readonly node: string; readonly ms: number; readonly age: number }[];
   /** One sentence for each thing that could not be restored or removed afterwards. */
   readonly left: readonly string[];
+  /** The application of `quorate run`. Missing if the experiment had none. */
+  readonly application?: Application;
   /** All writes and reads of each client. Missing if the report could not be stored. */
   readonly history?: readonly ClientHistory[];
 }
@@ -195,4 +198,11 @@ export interface ExperimentFigures extends ExperimentSubject, WriteCounts {
   readonly longestGap: number;
   /** The median latency of the client with the most acknowledged writes, in ms. */
   readonly latency: number | null;
+  /** How the application of `quorate run` has ended. Missing if the experiment had none. */
+  readonly application?: {
+    readonly name: string;
+    readonly image: string;
+    readonly outcome: 'passed' | 'failed' | 'hung' | 'not-ready' | 'ended-early' | 'interrupted';
+    readonly summary: string;
+  };
 }

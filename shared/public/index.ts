@@ -3,6 +3,7 @@
  * internal model, so that the model can change.
  */
 export type * from './advice.ts';
+export type * from './application.ts';
 export type * from './challenge.ts';
 export type * from './common.ts';
 export type * from './conditions.ts';

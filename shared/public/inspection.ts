@@ -1,3 +1,4 @@
+import type { ClientNode } from './application.ts';
 import type { Remedy, Warning } from './advice.ts';
 import type { Millis, Setting } from './common.ts';
 import type { Database } from './database.ts';
@@ -36,6 +37,8 @@ export interface Lab {
    * are none, or they are unknown.
    */
   readonly config?: Readonly<Record<string, string>>;
+  /** The containers of `quorate run`. Missing if there are none. */
+  readonly clients?: readonly ClientNode[];
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];

@@ -1,3 +1,4 @@
+import type { Application } from './application.ts';
 import type { Drill } from './drill.ts';
 import type { Failure } from './error.ts';
 import type { ExperimentCard, ExperimentFigures, ExperimentPreview, ExperimentReport } from './experiment.ts';
@@ -97,8 +98,10 @@ export interface Outputs {
   readonly experiments: readonly ExperimentCard[];
   /** `quorate experiment` with `--dry-run`, or if its file has errors. */
   readonly 'experiment-preview': ExperimentPreview;
-  /** `quorate experiment`, and `quorate report` with one id. */
+  /** `quorate experiment`, `quorate run` with `--during`, and `quorate report` with one id. */
   readonly experiment: ExperimentReport;
+  /** `quorate run` without `--during`. */
+  readonly run: { readonly lab: string; readonly application: Application };
   /** `quorate report` without an id, or with several. */
   readonly reports: readonly ExperimentFigures[];
   /** `quorate recipe new`. `folder` is absolute. */

@@ -15,7 +15,7 @@ const rows = [
   ['core/labs', 'core/requests'],
   ['core/runs'],
   ['core/recipe-folders'],
-  ['features/captures', 'features/logs', 'features/terminals'],
+  ['features/applications', 'features/captures', 'features/logs', 'features/terminals'],
   ['features/downloads', 'features/forwards', 'features/lab-files'],
   ['features/trials'],
   ['features/challenges', 'features/walkthroughs'],

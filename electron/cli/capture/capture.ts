@@ -42,7 +42,10 @@ export async function runCaptureCommand(
   const parsedRequest = parseCaptureRequest(nodes, filter, options);
   const { signal } = cli;
   const { pcapTarget, shouldListPackets } = chooseOutputs(cli, options);
-  const request = { ...parsedRequest, nodes: [...(await resolveNodeArguments(cli, lab, parsedRequest.nodes))] };
+  const request = {
+    ...parsedRequest,
+    nodes: [...(await resolveNodeArguments(cli, lab, parsedRequest.nodes, { acceptsClients: true }))],
+  };
   const stdout = createStreamOutput(cli.stdout, signal);
   const onWaitForReader = () => printNote(cli, `Waiting for a reader of ${pcapTarget}.`);
   const isPcapToFile = pcapTarget !== null && pcapTarget !== '-';

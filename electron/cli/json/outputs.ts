@@ -50,6 +50,7 @@ import { actionKeys, recipeKeys, recipeReviewKeys } from './recipes.ts';
 import { failureKeys, labEventKeys, receiptKeys, runKeys } from './runs.ts';
 import {
   drillKeys,
+  applicationKeys,
   experimentCardKeys,
   experimentFiguresKeys,
   experimentPreviewKeys,
@@ -58,6 +59,7 @@ import {
   testReportKeys,
   type TestedRecipe,
 } from './trials.ts';
+import type { ApplicationReport } from '../../../shared/model/application.ts';
 
 /**
  * The internal type behind each `--json` output that has one. Commands build the other outputs directly in their public
@@ -86,6 +88,7 @@ interface InternalTypeByOutput {
   readonly experiments: readonly ExperimentCard[];
   readonly 'experiment-preview': ExperimentPreview;
   readonly experiment: ExperimentView | ExperimentReport;
+  readonly run: { readonly lab: string; readonly application: ApplicationReport };
   readonly reports: readonly StoredExperiment[];
   readonly 'recipe-show': RecipeReview;
   readonly 'recipe-test': TestedRecipe;
@@ -171,6 +174,7 @@ export const outputKeys: { readonly [Name in OutputName]: JsonKeys<OutputSource<
   experiments: [experimentCardKeys],
   'experiment-preview': experimentPreviewKeys,
   experiment: experimentReportKeys,
+  run: { lab: 'text', application: applicationKeys },
   reports: [experimentFiguresKeys],
   'recipe-new': { name: 'text', folder: 'text', files: ['text'] },
   'recipe-show': recipeReviewKeys,

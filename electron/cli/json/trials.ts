@@ -12,6 +12,7 @@ import type * as Json from '../../../shared/public/index.ts';
 import type { JsonKeys } from '../../core/public-json/keys.ts';
 import type { TestReport } from '../../features/trials/recipe-test/report.ts';
 import { problemKeys } from './files.ts';
+import type { ApplicationReport } from '../../../shared/model/application.ts';
 
 /** The report of `quorate recipe test`, with the name and version hash of the tested recipe. */
 export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash: string };
@@ -120,6 +121,22 @@ const experimentSubjectKeys: JsonKeys<Pick<ExperimentView, keyof Json.Experiment
   complete: 'boolean',
 };
 
+/** The public JSON keys of what the application of `quorate run` has done. */
+export const applicationKeys: JsonKeys<ApplicationReport, Json.Application> = {
+  name: 'text',
+  image: 'text',
+  command: 'text',
+  outcome: 'text',
+  summary: 'text',
+  exitCode: 'number',
+  startedAt: 'number',
+  readyAt: 'number',
+  endedAt: 'number',
+  longestSilence: { from: 'number', to: 'number' },
+  lineCount: 'number',
+  lines: [{ ms: 'number', stream: 'text', text: 'text', omittedBefore: 'number' }],
+};
+
 /** The public JSON keys of an experiment's report. */
 export const experimentReportKeys: JsonKeys<ExperimentView | ExperimentReport, Json.ExperimentReport> = {
   ...experimentSubjectKeys,
@@ -149,6 +166,7 @@ export const experimentReportKeys: JsonKeys<ExperimentView | ExperimentReport, J
   points: [{ node: 'text', ms: 'number', took: 'number', result: 'text' }],
   stale: [{ node: 'text', ms: 'number', age: 'number' }],
   left: ['text'],
+  application: applicationKeys,
   history: [
     {
       node: 'text',
@@ -169,6 +187,7 @@ export const experimentFiguresKeys: JsonKeys<StoredExperiment, Json.ExperimentFi
   withoutWrites: 'number',
   longestGap: 'number',
   latency: 'number',
+  application: { name: 'text', image: 'text', outcome: 'text', summary: 'text' },
 };
 
 /** The keys that `quorate recipe test --json` prints. */

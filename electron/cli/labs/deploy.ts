@@ -23,6 +23,23 @@ export async function runDeployCommand(cli: CliContext, target: string, givenOpt
   // missing engine.
   await cli.client.call('engine.look', {});
   const deployInput = await readDeployInput(cli, target, givenOptions);
+  const { runId, lab } = await startDeploy(cli, target, deployInput, givenOptions);
+  await followRun(cli, runId, { keepsFailedRun: givenOptions.keep === true, printsJsonLines: true });
+  if (cli.json) return;
+  cli.write(`${lab}\n`);
+  printNote(
+    cli,
+    `${lab} is ready. Next: \`quorate inspect ${lab}\`, \`quorate shell ${lab} node-1\`, \`quorate destroy ${lab}\``,
+  );
+}
+
+/** Asks for the consents and approvals that a deploy needs, and starts it. @throws LabError 'input/*' | 'engine/*' */
+export async function startDeploy(
+  cli: CliContext,
+  target: string,
+  deployInput: DeployInput,
+  givenOptions: DeployOptions,
+): Promise<{ readonly runId: string; readonly lab: string }> {
   if (deployInput.isNetworkOpenedByFile) await requireNetworkConsent(cli, 'The file', givenOptions);
   const options = withoutNetworkConsent(givenOptions);
   if (options.trust) await trustFolder(cli, deployInput, options);
@@ -33,13 +50,7 @@ export async function runDeployCommand(cli: CliContext, target: string, givenOpt
     ),
   );
   if (warning !== undefined) printNote(cli, `warning: ${warning}`);
-  await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: true });
-  if (cli.json) return;
-  cli.write(`${lab}\n`);
-  printNote(
-    cli,
-    `${lab} is ready. Next: \`quorate inspect ${lab}\`, \`quorate shell ${lab} node-1\`, \`quorate destroy ${lab}\``,
-  );
+  return { runId, lab };
 }
 
 /**

@@ -33,7 +33,7 @@ export async function runExperimentCommand(
   nameOrPath: string | undefined,
   options: ExperimentOptions,
 ): Promise<number> {
-  const source = await resolveSource(nameOrPath, options.seed);
+  const source = await resolveExperimentSource(nameOrPath, options.seed);
   if (source === null) return listExperiments(cli, lab);
   if (lab === undefined) throw new LabError('input/invalid', 'An experiment needs a lab.', { field: 'lab' });
   if (options.html !== undefined) await assertReportWritable(options.html);
@@ -65,6 +65,15 @@ export async function runExperimentCommand(
  * @throws LabError the error of the run; 'cancelled'
  */
 export async function followExperiment(cli: CliContext, runId: string, options: ReportOptions = {}): Promise<number> {
+  const finishedRun = await followExperimentRun(cli, runId, options);
+  const hasKeptAllWrites = finishedRun.experiment?.verdict === 'kept';
+  const hasLeftNothingBehind = finishedRun.experiment?.left.length === 0;
+  const hasPassed = hasKeptAllWrites && hasLeftNothingBehind;
+  return hasPassed ? 0 : 1;
+}
+
+/** Like {@link followExperiment}, but returns the finished run. */
+export async function followExperimentRun(cli: CliContext, runId: string, options: ReportOptions): Promise<RunView> {
   let finishedRun: RunView | undefined;
   try {
     finishedRun = await followRun(cli, runId, {
@@ -82,10 +91,7 @@ export async function followExperiment(cli: CliContext, runId: string, options: 
     const hasResult = experiment !== undefined && experiment.verdict !== null;
     if (hasResult) await showExperimentReport(cli, (await fetchStoredReport()) ?? experiment, options);
   }
-  const hasKeptAllWrites = finishedRun.experiment?.verdict === 'kept';
-  const hasLeftNothingBehind = finishedRun.experiment?.left.length === 0;
-  const hasPassed = hasKeptAllWrites && hasLeftNothingBehind;
-  return hasPassed ? 0 : 1;
+  return finishedRun;
 }
 
 /**
@@ -93,7 +99,7 @@ export async function followExperiment(cli: CliContext, runId: string, options: 
  * argument is given.
  * @throws LabError 'input/*'
  */
-async function resolveSource(
+export async function resolveExperimentSource(
   nameOrPath: string | undefined,
   seed: string | undefined,
 ): Promise<ExperimentSource | null> {
@@ -126,7 +132,8 @@ async function listExperiments(cli: CliContext, lab: string | undefined): Promis
   return 0;
 }
 
-const formatSchedule = ({ title, steps, waits: totalWaitMs }: ExperimentPreview) => [
+/** Formats the title and the steps of an experiment. */
+export const formatSchedule = ({ title, steps, waits: totalWaitMs }: ExperimentPreview): readonly string[] => [
   `${title} (${formatExperimentDuration(totalWaitMs)} of waits)`,
   ...steps.map((step) => `  ${step}`),
 ];

@@ -25,6 +25,7 @@ import { formatRecipeCaveats } from './recipe-lines.ts';
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
 import { formatZones } from './zone-lines.ts';
+import { formatClientNodes } from './client-lines.ts';
 
 /**
  * Formats the `quorate logs` command that shows a quoted error in context. Returns no lines if the error is not from a
@@ -60,9 +61,9 @@ export async function getLabRecipe(cli: CliContext, { name: lab, request }: LabV
 }
 
 /**
- * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the zones, the link faults,
- * the databases, the members, the cluster's settings, the product's own objects (`entities`), how to connect, the
- * warnings, and the evidence. A section without content is left out.
+ * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the client nodes, the zones,
+ * the link faults, the databases, the members, the cluster's settings, the product's own objects (`entities`), how to
+ * connect, the warnings, and the evidence. A section without content is left out.
  */
 function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
@@ -71,7 +72,8 @@ function formatInspection(view: LabInspection): string[] {
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   // The state of a challenge's lab is concealed, since it would give the fault away.
   const state = view.concealed ? 'challenge' : view.state;
-  const linkFaults = listLabLinks(view);
+  const { clients = [] } = view;
+  const linkFaults = [...listLabLinks(view), ...new Set(clients.flatMap(({ links }) => links))];
   const engineTargetSuffix = view.place === undefined ? '' : `, on ${view.place}`;
   return [
     `${view.name} (${view.recipeTitle}), ${state}${engineTargetSuffix}`,
@@ -98,6 +100,7 @@ function formatInspection(view: LabInspection): string[] {
         ...(hasVersions ? [formatNodeVersions(node)] : []),
       ]),
     ]),
+    ...(clients.length === 0 ? [] : ['', ...formatClientNodes(clients)]),
     ...formatZones(view),
     ...(linkFaults.length === 0 ? [] : ['', ...formatLinkFaults(linkFaults)]),
     ...view.databases.flatMap((database) => [

@@ -25,7 +25,9 @@ export async function runLinkCommand(
   options: LinkCommandOptions,
 ): Promise<void> {
   const fault = parseLinkFault(options);
-  const [from = [], to = []] = (await resolveTargetArguments(cli, lab, [ends.from, ends.to])).map(listTargetNodes);
+  const [from = [], to = []] = (
+    await resolveTargetArguments(cli, lab, [ends.from, ends.to], { acceptsClients: true })
+  ).map(listTargetNodes);
   const links = listDirectionsBetween(from, to, options.oneWay === true).map((pair) => ({ ...pair, ...fault }));
   const input = {
     lab,

@@ -1,12 +1,19 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError, toWireError } from '../../../shared/errors.ts';
+import {
+  buildApplicationTimeline,
+  formatTimelineSource,
+  listApplicationFindings,
+} from '../../../shared/experiment/application-text.ts';
+import type { ApplicationReport } from '../../../shared/model/application.ts';
 import { renderExperimentReport } from '../../../shared/experiment/report-html.ts';
 import {
   buildClientTable,
   buildFaultTable,
   listExperimentFindings,
   formatExperimentDuration,
+  formatExperimentTime,
   describeExperimentVerdict,
 } from '../../../shared/experiment/report-text.ts';
 import { toStoredExperiment, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
@@ -95,15 +102,34 @@ export function formatExperimentReport(view: ExperimentView): readonly string[] 
     ...listExperimentFindings(view),
     ...leftoverNotes,
     `${describeExperimentVerdict(view)?.replace(/\.$/, '')}.`,
+    ...(view.application === undefined ? [] : formatApplicationReport(view, view.application)),
   ].map(escapeControlCharacters);
+}
+
+/** The number of an application's lines that the text report shows on each side of an event. */
+const contextLines = 2;
+
+function formatApplicationReport(view: ExperimentView, application: ApplicationReport): readonly string[] {
+  const rows = buildApplicationTimeline(view, application, contextLines).map((row) =>
+    row.source === 'omitted'
+      ? ['', '', `(${row.text})`]
+      : [formatExperimentTime(row.ms), formatTimelineSource(row, application.name), row.text],
+  );
+  return [
+    '',
+    ...formatTable([['TIME', 'FROM', 'WHAT'], ...rows]),
+    '',
+    ...listApplicationFindings(view, application),
+    `${application.summary}.`,
+  ];
 }
 
 /** Formats a table that compares experiments, with a row for each. */
 export function formatExperimentComparison(experiments: readonly StoredExperiment[]): readonly string[] {
   const formatDuration = (ms: number | null) => (ms === null ? '-' : formatExperimentDuration(ms));
-  const formatName = ({ name, seed, complete }: StoredExperiment) => {
+  const formatName = ({ name, seed, complete, application }: StoredExperiment) => {
     const seedSuffix = seed === undefined ? '' : ` ${seed}`;
-    return `${name}${seedSuffix}${complete ? '' : ' (ended early)'}`;
+    return `${name}${seedSuffix}${complete ? '' : ' (ended early)'}${application === undefined ? '' : `, ${application.name}: ${application.outcome}`}`;
   };
   return formatTable([
     ['ID', 'EXPERIMENT', 'LAB', 'RECIPE', 'ACKNOWLEDGED', 'LOST', 'WITHOUT WRITES', 'MEDIAN', 'OLDEST READ'],

@@ -7,6 +7,12 @@ import { requireLabNodes, requireRunningNode } from '../../engines/nodes/running
 import { requireEngine, printNote, type CliContext, type EngineCliContext } from '../cli.ts';
 import { listTargetNodes, requireSingleNode, type ResolvedTarget } from '../../../shared/verdict/targets.ts';
 
+/** Which nodes a command can name. */
+interface TargetOptions {
+  /** Whether that includes client nodes. */
+  readonly acceptsClients?: true;
+}
+
 /**
  * Resolves arguments that are nodes, zones, or roles such as `leader`. Prints to stderr which nodes each role and zone
  * resolved to.
@@ -16,11 +22,12 @@ export async function resolveTargetArguments(
   cli: CliContext,
   lab: string,
   args: readonly string[],
+  options: TargetOptions = {},
 ): Promise<readonly ResolvedTarget[]> {
   if (!args.every(isNumberedNodeName)) await requireEngine(cli);
   return resolveTargetsViaBackend(
     cli.client,
-    { lab, words: [...args] },
+    { lab, words: [...args], ...options },
     (sentence) => printNote(cli, sentence),
     cli.signal,
   );
@@ -31,8 +38,9 @@ export async function resolveNodeArguments(
   cli: CliContext,
   lab: string,
   args: readonly string[],
+  options?: TargetOptions,
 ): Promise<readonly string[]> {
-  return [...new Set((await resolveTargetArguments(cli, lab, args)).flatMap(listTargetNodes))];
+  return [...new Set((await resolveTargetArguments(cli, lab, args, options)).flatMap(listTargetNodes))];
 }
 
 /** Resolves one node argument, a name or a role, to a node name. Returns undefined if the argument is missing. */
@@ -40,9 +48,10 @@ export async function resolveNodeArgument<Arg extends string | undefined>(
   cli: CliContext,
   lab: string,
   nodeArg: Arg,
+  options?: TargetOptions,
 ): Promise<string | Arg> {
   if (nodeArg === undefined) return nodeArg;
-  const [nodeName] = (await resolveTargetArguments(cli, lab, [nodeArg])).map(requireSingleNode);
+  const [nodeName] = (await resolveTargetArguments(cli, lab, [nodeArg], options)).map(requireSingleNode);
   return nodeName ?? nodeArg;
 }
 

@@ -30,7 +30,7 @@ export async function runLogsCommand(
   if (options.since !== undefined) parseSinceOption(options.since, Date.now());
   const { file = null, level = null } = options;
   await requireEngine(cli);
-  const node = await resolveNodeArgument(cli, lab, nodeArg);
+  const node = await resolveNodeArgument(cli, lab, nodeArg, { acceptsClients: true });
   const since = options.since === undefined ? null : parseSinceOption(options.since, await readEngineTime(cli, lab));
   let previousNotes: readonly string[] = [];
   // Prints the lines of a batch to stdout, and its new notes (such as "a log cannot be read") to stderr.

@@ -22,7 +22,7 @@ export async function runWithWorkbench<T>(
   serveClient(serverTransport, workbench.handlers);
   const client = new RpcClient(clientTransport);
   const { stdin, stdout, stderr } = process;
-  const { engine, history, recipes, openCapture, openTrials } = workbench;
+  const { engine, history, recipes, openCapture, applications, openTrials } = workbench;
   try {
     return await command(
       {
@@ -33,6 +33,7 @@ export async function runWithWorkbench<T>(
         history,
         recipes,
         openCapture,
+        applications,
         openTrials,
         stdin,
         stdout,

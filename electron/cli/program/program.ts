@@ -7,6 +7,7 @@ import { formatGuideExamples, commandGuides, type CommandGuide } from './guides.
 import { addLabVerbs } from './lab-verbs.ts';
 import { addMachineVerbs } from './machine-verbs.ts';
 import { addNetworkVerbs } from './network-verbs.ts';
+import { addRunVerb } from './run-verb.ts';
 import { configureUsageErrors } from './usage.ts';
 import type { CommandRunner } from './verb-parts.ts';
 import { addWorkVerbs } from './work-verbs.ts';
@@ -26,6 +27,7 @@ export function createProgram(runner: CommandRunner, version: string): Command {
   addNetworkVerbs(program, runner);
   addFaultVerbs(program.commandsGroup('Break and repair:'), runner);
   addExperimentVerbs(program, runner);
+  addRunVerb(program, runner);
   addFileVerbs(program.commandsGroup('Files and walkthroughs:'), runner);
   addMachineVerbs(program.commandsGroup('This machine:'), runner);
   program.helpCommand('help [command]', 'describe a command');

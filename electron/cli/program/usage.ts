@@ -15,7 +15,6 @@ const synonyms: readonly (readonly [foreignNames: string, suggestions: string])[
   ['check lint', 'validate'],
   ['disconnect partition isolate', 'cut'],
   ['connect heal uncut', 'reconnect'],
-  ['run', 'deploy exec'],
   ['backup checkpoint rollback revert', 'snapshot'],
   ['scale grow join', 'member add'],
   ['ping traceroute path', 'trace'],

@@ -316,7 +316,9 @@ export class EngineInventory {
   #scheduleFaultRefresh(lab: string, { networks, listingErrors }: FoundResources): void {
     clearTimeout(this.#faultTimers.get(lab));
     this.#faultTimers.delete(lab);
-    const faultExpiryTimes = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
+    const faultExpiryTimes = networks.flatMap(({ links = [], clientLinks = [] }) =>
+      [...links, ...clientLinks].map(({ until = Infinity }) => until),
+    );
     if (faultExpiryTimes.length === 0) return;
     const delayMs = Math.min(...faultExpiryTimes) - Date.now();
     const needsTimer = delayMs !== Infinity && listingErrors.length === 0;

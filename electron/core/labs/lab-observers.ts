@@ -1,11 +1,13 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import { formatTakeSnapshotTitle } from '../../../shared/model/snapshot.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
+import { listClientNodes } from '../../engines/clients.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { LabEvidence } from '../evidence/lab-evidence.ts';
 import type { Observer } from '../observers/observer.ts';
 import { readDatabasesActiveOnStart } from '../recipes/active-on-start.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { ClientConnectionPoll } from './client-connections.ts';
 import { FailedRepairs, type WatchHistory } from './failed-repairs.ts';
 import { withTimeoutFactor } from './found-links.ts';
 import type { LabResources } from './lab-resources.ts';
@@ -57,6 +59,8 @@ export class LabObservers {
   readonly evidence: LabEvidence | null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
   usagePoll: UsagePoll | null = null;
+  /** The poll of the connections of client nodes. It is null while the lab has none. */
+  clientConnections: ClientConnectionPoll | null = null;
   /**
    * The poll for open runs of other processes. It is null during a run of this backend, which checks for them itself.
    */
@@ -101,7 +105,7 @@ export class LabObservers {
 
   /** Whether every source has responded or timed out. */
   get settled(): boolean {
-    const sources = [this.openRunWatch, this.startRoles, this.failedRepairs];
+    const sources = [this.openRunWatch, this.startRoles, this.failedRepairs, this.clientConnections];
     return this.productObserver.isSettled() && sources.every((source) => source?.settled !== false);
   }
 
@@ -112,7 +116,18 @@ export class LabObservers {
     this.snapshotMask?.updateNodes(listing.nodes);
     if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange: this.onChange });
     this.usagePoll?.setNodes(listing.nodes);
+    this.#followClients();
     this.productObserver.updateNodes(withTimeoutFactor(nodes, links));
+  }
+
+  #followClients(): void {
+    const { resources, dependencies, onChange } = this;
+    if (listClientNodes(resources.listing).length > 0) {
+      this.clientConnections ??= new ClientConnectionPoll(dependencies.engine, () => resources.listing.nodes, onChange);
+      return;
+    }
+    this.clientConnections?.close();
+    this.clientConnections = null;
   }
 
   /**
@@ -134,6 +149,7 @@ export class LabObservers {
     for (const source of [
       this.productObserver,
       this.usagePoll,
+      this.clientConnections,
       this.snapshotMask,
       this.failedRepairs,
       this.evidence,

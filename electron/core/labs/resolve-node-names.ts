@@ -1,7 +1,10 @@
+import { LabError } from '../../../shared/errors.ts';
+import { withClientsAsNodes } from '../../../shared/model/client-node.ts';
 import { isNumberedNodeName, findRole } from '../../../shared/model/role-words.ts';
 import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import { findDatabaseIdByPort } from '../../../shared/verdict/roles.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
+import { listNamedClients } from '../../engines/clients.ts';
 import { readRequestOrGuess } from './lab-view.ts';
 import type { Labs } from './labs.ts';
 import { assertKnownTargets, resolveTargets, type ResolvedTarget } from '../../../shared/verdict/targets.ts';
@@ -18,10 +21,21 @@ const rolesTimeoutMs = 10_000;
  */
 export async function resolveLabNodeNames(
   { labs, recipes }: { readonly labs: Pick<Labs, 'requireResources' | 'inspect'>; readonly recipes: Catalogue },
-  { lab, words: args, port }: CallInput<'node.resolve'>,
+  { lab, words: args, port, acceptsClients = false }: CallInput<'node.resolve'>,
 ): Promise<readonly ResolvedTarget[]> {
   const resources = await labs.requireResources(lab);
-  const nodes = resources.nodes.map(({ node, labels }) => ({ name: node, ...toZoneField(getLabelledZone(labels)) }));
+  const clients = listNamedClients(resources);
+  const namedClient = clients.find(({ name }) => args.includes(name));
+  if (namedClient !== undefined && !acceptsClients)
+    throw new LabError('input/invalid', `${namedClient.name} is a client node, which ends with its \`quorate run\`.`, {
+      field: 'node',
+      fix: 'Only `partition`, `link`, `capture` and `logs` can name it.',
+    });
+  const acceptedClients = acceptsClients ? clients : [];
+  const { nodes } = withClientsAsNodes({
+    nodes: resources.nodes.map(({ node, labels }) => ({ name: node, ...toZoneField(getLabelledZone(labels)) })),
+    clients: acceptedClients,
+  });
   const unmatchedArgs = args.filter((arg) => !nodes.some(({ name }) => name === arg));
   // Any `node-N` counts as a name, even without a container, because a member whose container is gone can still be
   // removed.
@@ -35,5 +49,7 @@ export async function resolveLabNodeNames(
     if (!namesRole) return resolveTargets({ name: lab, nodes, databases: [] }, args);
   }
   const view = await labs.inspect(lab, { timeoutMs: rolesTimeoutMs, measuresUsage: false });
-  return resolveTargets(view, args, { database: port === undefined ? undefined : findDatabaseIdByPort(view, port) });
+  return resolveTargets(withClientsAsNodes({ ...view, clients: acceptedClients }), args, {
+    database: port === undefined ? undefined : findDatabaseIdByPort(view, port),
+  });
 }

@@ -7,6 +7,7 @@ import { deriveLabSubnets } from '../../engines/subnets.ts';
 import { withoutUnrelatedQuotes } from '../evidence/logs/unrelated-quotes.ts';
 import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
+import { withClientViews } from './client-views.ts';
 import { FormerMembers } from './former-members.ts';
 import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
@@ -121,7 +122,9 @@ export class LabViewBuilder {
     const processedView = this.#postProcess(withInterfaces, observers);
     const withEvidence =
       observers?.evidence?.annotateView(processedView, listing.nodes, observers.settled) ?? processedView;
-    const finalView = withRootCauses(withEvidence);
+    const finalView = withClientViews(withRootCauses(withEvidence), listing, (client) =>
+      observers?.clientConnections?.count(client),
+    );
     viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
     return finalView;
   }

@@ -11,6 +11,7 @@ import { getAuxiliaryRole } from '../../engines/labels.ts';
 import type { LinkEdit, LinkChangeOptions } from '../../engines/links.ts';
 import { sidecarImageName, type Images } from '../../engines/images/images.ts';
 import { formatLinkChangeTitle } from '../../../shared/links/titles.ts';
+import { listNamedClients } from '../../engines/clients.ts';
 import { resolveRequestedLinks } from './requested-links.ts';
 
 /** The services needed to change link faults (delay, loss or cuts between nodes). */
@@ -121,14 +122,19 @@ async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partitio
     return auxiliary === null ? { name: node } : { name: node, auxiliary };
   });
   // Only a zone or a role, such as `leader`, requires the lab to be inspected.
-  const namesOnlyNodes = listNodeReferences(partition).every((word) => nodes.some(({ name }) => name === word));
+  const clients = listNamedClients(resources);
+  const namesOnlyNodes = listNodeReferences(partition).every((word) =>
+    [...nodes, ...clients].some(({ name }) => name === word),
+  );
   const view = namesOnlyNodes
     ? { name: lab, nodes, databases: [] }
     : await deps.labs.inspect(lab, { timeoutMs: rolesTimeoutMs });
-  const { title, links } = planPartition(view, partition);
+  const { title, links, clientLinks = [] } = planPartition({ ...view, clients }, partition);
   const limitToNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   // A pair of nodes without a link between them is skipped, instead of causing an error.
-  const cuts = resolveRequestedLinks(lab, resources, links.map(limitToNetwork), { skipsUnlinked: true });
+  const cuts = resolveRequestedLinks(lab, resources, [...links, ...clientLinks].map(limitToNetwork), {
+    skipsUnlinked: true,
+  });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
   return buildChange(network === undefined ? title : `${title} (in ${network})`, applyPartition, cuts, seconds);
 }

@@ -1,12 +1,13 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabLink, LinkInput } from '../../../shared/model/link.ts';
+import { includeClientNodes } from '../../engines/clients.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /**
  * Validates requested link faults against a lab, and expands each into one fault per network that its two nodes share.
- * A node counts as part of a network even while it is disconnected from it.
+ * A client node counts as a node. A node counts as part of a network even while it is disconnected from it.
  * @param skipsUnlinked whether to skip a pair of nodes without a common network, instead of refusing it
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
@@ -17,7 +18,9 @@ export function resolveRequestedLinks(
   { skipsUnlinked = false } = {},
 ): readonly LabLink[] {
   // For each node, its addresses by the name of the network.
-  const addressesByNode = new Map(resources.nodes.map((node) => [node.node, getLabelledAddresses(node)]));
+  const addressesByNode = new Map(
+    includeClientNodes(resources).nodes.map((node) => [node.node, getLabelledAddresses(node)]),
+  );
   // Users refer to a network by its role, such as `mgmt`, rather than by its name on the engine.
   const networkNamesByRole = new Map(
     resources.networks.map(({ name, labels }) => [labels[labelKeys.role] ?? '', name]),

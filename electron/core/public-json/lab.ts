@@ -157,6 +157,18 @@ export const labJsonKeys: JsonKeys<Omit<LabViewWithVerdict, 'entities'>, Omit<Js
   observed: 'boolean',
   nodes: [nodeKeys],
   networks: [{ name: 'text', id: 'text', role: 'text', title: 'text', subnet: 'text', links: [linkStateKeys] }],
+  clients: [
+    {
+      name: 'text',
+      image: 'text',
+      state: 'text',
+      zone: 'text',
+      addresses: [{ network: 'text', address: 'text', connected: 'boolean' }],
+      proxy: 'text',
+      links: [{ ...linkStateKeys, network: 'text' }],
+      connections: [{ node: 'text', count: 'number' }],
+    },
+  ],
   tunnels: [{ from: 'text', to: 'text', type: 'text', state: 'text' }],
   members: [memberKeys],
   databases: [databaseKeys],

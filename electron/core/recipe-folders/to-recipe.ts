@@ -3,6 +3,7 @@ import type { KnownPort } from '../recipes/known-port.ts';
 import { waitForExitCommand } from '../recipes/commands.ts';
 import { defineRecipe } from '../recipes/define-recipe.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { describeFolderAccess } from './client/application-access.ts';
 import { buildCanaryClientSpec } from './client/canary.ts';
 import { toDatabaseInfo } from './database-info.ts';
 import type { RecipeFile } from './format/recipe-file.ts';
@@ -33,7 +34,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
   // A lab can only be resized if the recipe has steps with which a node joins.
   const canResize = file.join.length > 0;
   const canary = buildCanaryClientSpec(file);
-  const { upgrade, recoverQuorum, data } = file;
+  const { upgrade, recoverQuorum, data, application } = file;
   // The data folders that disk faults can be applied to, each with the program that writes to it, if known.
   const diskParts = file.databases.flatMap(({ data: dataFolder, writtenBy }): readonly DiskPart[] =>
     dataFolder === null
@@ -79,6 +80,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       ...buildFolderActions(file),
       ...(recoverQuorum === null ? [] : [buildFolderRecoveryAction(file, recoverQuorum)]),
     ],
+    ...(application && { describeClientAccess: (lab) => describeFolderAccess(file, application, lab) }),
     ...(upgrade && { versions: buildFolderVersions(file, upgrade, getPreviousImageName(image)) }),
     ...(data && { data: buildFolderRecipeData(file, data) }),
     ...(diskParts.length > 0 && { disk: { parts: diskParts } }),

@@ -6,6 +6,7 @@ import type { DrillFault } from '../../../shared/model/drill.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { ReplicaComparer, ReplicaDigester } from './guard/replica-comparer.ts';
+import type { AccessContext, ClientAccess } from './client-access.ts';
 import type { RecipeData } from './data/data.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
@@ -74,6 +75,8 @@ export interface Recipe {
    * every change of a primary needs `force`.
    */
   createComparer?(lab: LabContext): ReplicaComparer;
+  /** Finds out how the user's application reaches the cluster, for `quorate run`. @throws LabError */
+  describeClientAccess?(lab: AccessContext): Promise<ClientAccess>;
   /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
   /** Present if a lab can start on an older version of the product, and be upgraded. */

@@ -16,10 +16,15 @@ export interface AttachedContainer {
 
 /**
  * Starts a helper container that has been created with an open stdin. Its streams are attached before it starts, so no
- * output is missed. On failure, the container is removed.
+ * output is missed. On failure, the container is removed, unless `isKeptOnFailure` leaves that to the caller.
  * @throws LabError 'engine/*'
  */
-export async function startAttachedContainer(api: DockerApi, id: string, purpose: string): Promise<AttachedContainer> {
+export async function startAttachedContainer(
+  api: DockerApi,
+  id: string,
+  purpose: string,
+  { isKeptOnFailure = false } = {},
+): Promise<AttachedContainer> {
   const containerPath = `/containers/${id}`;
   const openStreams: (Socket | IncomingMessage)[] = [];
   const detach = () => openStreams.forEach((stream) => stream.destroy());
@@ -59,7 +64,7 @@ export async function startAttachedContainer(api: DockerApi, id: string, purpose
     return { attached, detach };
   } catch (error) {
     detach();
-    await removeHelperContainer(api, id);
+    if (!isKeptOnFailure) await removeHelperContainer(api, id);
     throw error;
   }
 }

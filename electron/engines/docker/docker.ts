@@ -5,6 +5,7 @@ import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
 import type { EngineTraits } from '../traits.ts';
 import type { DockerAddress } from './address.ts';
 import { DockerApi, type DockerServiceSettings } from './api.ts';
+import { DockerClients } from './clients/clients.ts';
 import { DockerEvents } from './events.ts';
 import { openImageFiles } from './export.ts';
 import { requireWholeFile, maxWholeFileBytes } from '../../lib/file-end.ts';
@@ -96,6 +97,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const linkSidecars = new SidecarLinks(api, kind, () => traits);
   const assertSupported = (...required: readonly EngineAbility[]) => assertEngineSupports({ traits }, required);
   const isSupported = (ability: EngineAbility) => findUnsupportedFeature({ traits }, [ability]) === undefined;
+  const exec: Engine['exec'] = (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions);
   return {
     get traits() {
       return traits;
@@ -155,6 +157,14 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
     links: linkSidecars,
     sidecars: createDockerSidecars(api, kind),
+    clients: new DockerClients({
+      api,
+      kind,
+      cli: traits.cli,
+      isLocal: options.isLocal !== false,
+      links: linkSidecars,
+      exec,
+    }),
     volumes: { list: (lab) => listLabVolumes(api, lab), remove: (name) => removeVolume(api, name) },
     snapshots: {
       begin: (snapshot, record) => beginSnapshot(api, snapshot, record),
@@ -166,7 +176,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       markOperation: (snapshot, operation) => markSnapshotOperation(api, snapshot, operation),
     },
 
-    exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
+    exec,
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyIntoContainer(api, id, files),
     // The result is false if the file was not uploaded, and the caller then sends it through a command in the node. A

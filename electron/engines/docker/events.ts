@@ -2,7 +2,7 @@ import type { EngineEvent } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
 import { listNetworks } from './networks.ts';
-import { labelKeys } from '../labels.ts';
+import { clientPurpose, labelKeys } from '../labels.ts';
 
 /** One line of `GET /events` (Engine API v1.41 SystemEvents). */
 interface EventLine {
@@ -138,7 +138,8 @@ async function followEvents(
 
 /**
  * Converts a line of the event stream into an event of a lab, or returns null if it concerns no lab. The cases, in
- * order: a node joins or leaves a network, a network changes, a link fault sidecar changes, a node changes.
+ * order: a node joins or leaves a network, a network changes, a link fault sidecar or a client node changes,
+ * a node changes.
  */
 async function toEngineEvent(line: EventLine, labCache: LabLookupCache): Promise<EngineEvent | null> {
   const id = line.Actor?.ID ?? '';
@@ -156,10 +157,11 @@ async function toEngineEvent(line: EventLine, labCache: LabLookupCache): Promise
     const lab = await labCache.findLabOfNetwork(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
-  // An event of a sidecar that applies link faults means that its lab's faults may have changed. `kill` and `stop` are
-  // skipped, because the sidecar's exit has its own event.
-  const isLinkFaultSidecar = attributes[labelKeys.linkFaults] !== undefined;
-  const sidecarLab = isLinkFaultSidecar ? attributes[labelKeys.sidecarLab] : undefined;
+  // Link faults and client nodes are listed with the networks, so the events of their containers count as those of a
+  // network. `kill` and `stop` are skipped, because the container's exit has its own event.
+  const isListedWithNetworks =
+    attributes[labelKeys.linkFaults] !== undefined || attributes[labelKeys.sidecar] === clientPurpose;
+  const sidecarLab = isListedWithNetworks ? attributes[labelKeys.sidecarLab] : undefined;
   if (sidecarLab !== undefined && action !== 'kill' && action !== 'stop')
     return {
       at,

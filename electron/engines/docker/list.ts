@@ -6,8 +6,9 @@ import type { FoundResources, FoundNode } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { EngineTimeoutError } from './errors.ts';
 import { listNetworks } from './networks.ts';
-import { labelKeys, parseAddressLabel } from '../labels.ts';
-import { listSidecars } from './sidecars/containers.ts';
+import { separateClientNodes } from '../clients.ts';
+import { clientPurpose, labelKeys, parseAddressLabel } from '../labels.ts';
+import { listSidecars, type ListedSidecar } from './sidecars/containers.ts';
 import { addLinksToNetworks } from '../link-program.ts';
 import { readSidecarFaults } from './sidecars/sidecar-faults.ts';
 import { markEngineRestart } from './restarts.ts';
@@ -38,11 +39,14 @@ export async function listDockerResources(api: DockerApi, engineName: string, la
       listSidecars(api, lab),
     ]);
     // Link faults are stored in the sidecars that apply them, and are reported as part of the networks.
-    const storedFaults = (await readSidecarFaults(api, sidecars, nodes)).map(({ sidecar, links }) => ({
+    const clients = await listClients(api, sidecars);
+    const linkEnds = [...nodes, ...clients];
+    const storedFaults = (await readSidecarFaults(api, sidecars, linkEnds)).map(({ sidecar, links }) => ({
       lab: sidecar.lab,
       links,
     }));
-    return { nodes, networks: addLinksToNetworks({ networks, nodes }, storedFaults), listingErrors: [] };
+    const networksWithLinks = addLinksToNetworks({ networks, nodes: linkEnds }, storedFaults);
+    return { nodes, networks: separateClientNodes(networksWithLinks, clients), listingErrors: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], listingErrors: [`${engineName}: ${error.message}`] };
@@ -55,7 +59,8 @@ export async function listNodes(api: DockerApi, lab?: string): Promise<readonly 
   const summaries = await api.withClient({ purpose: 'list nodes' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
-  const nodes = await Promise.all(summaries.map((summary) => inspectOrMarkUnreachable(api, summary)));
+  const ownSummaries = summaries.filter(({ Labels: labels }) => !isClientNode({ labels }));
+  const nodes = await Promise.all(ownSummaries.map((summary) => inspectOrMarkUnreachable(api, summary)));
   return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
 
@@ -81,6 +86,20 @@ async function inspectOrMarkUnreachable(api: DockerApi, summary: ContainerInfo):
 
 /** Inspects one node. Returns null if it is gone or was not created by Quorate. */
 export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
+  const found = await inspectNodeOrClient(api, id);
+  return found === null || isClientNode(found) ? null : found;
+}
+
+const isClientNode = ({ labels }: Pick<FoundNode, 'labels'>) => labels[labelKeys.sidecar] === clientPurpose;
+
+/** Inspects the client nodes among these sidecars, and returns them sorted by name. */
+export async function listClients(api: DockerApi, sidecars: readonly ListedSidecar[]): Promise<readonly FoundNode[]> {
+  const clients = await Promise.all(sidecars.filter(isClientNode).map(({ id }) => inspectNodeOrClient(api, id)));
+  return clients.filter((client) => client !== null).sort((a, b) => compareNames(a.name, b.name));
+}
+
+/** Like {@link inspectNode}, but also finds a client node. */
+export async function inspectNodeOrClient(api: DockerApi, id: string): Promise<FoundNode | null> {
   try {
     return toFoundNode(
       await api.withClient({ purpose: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()),
@@ -97,7 +116,7 @@ export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode
  */
 function toFoundNode(container: InspectedContainer): FoundNode | null {
   const labels = container.Config.Labels ?? {};
-  const lab = labels[labelKeys.lab];
+  const lab = labels[isClientNode({ labels }) ? labelKeys.sidecarLab : labelKeys.lab];
   if (lab === undefined || lab === '') return null;
   const containerState = toNodeState(container.State.Status);
   // After a restore, a node that was stopped in the snapshot is reported as stopped, although its new container has

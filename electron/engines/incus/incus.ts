@@ -30,6 +30,7 @@ import { ClusterUsage } from './usage.ts';
 import { ClusterVolumes } from './volumes.ts';
 import type { UnsupportedFeature } from '../specs.ts';
 import { labelKeys } from '../labels.ts';
+import { createUnsupportedClients } from '../clients.ts';
 
 /** The timeout of the commands that the engine itself runs in a node. */
 const commandTimeoutMs = 10_000;
@@ -120,6 +121,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
     },
     links,
     sidecars: tools,
+    clients: createUnsupportedClients('an Incus cluster'),
     nodes: {
       create: (spec, signal) => nodeCreator.create(spec, signal),
       // `wakeNode` runs the callback that starts or resumes a node, and then reapplies the node's link faults.

@@ -116,6 +116,7 @@ export class ConnectedEngine {
       }),
       links: createForwardingProxy(() => currentEngine().links),
       sidecars: createForwardingProxy(() => currentEngine().sidecars),
+      clients: createForwardingProxy(() => currentEngine().clients),
       volumes: createForwardingProxy(() => currentEngine().volumes),
       snapshots: createForwardingProxy(() => currentEngine().snapshots),
       close: () => void watch.close(),

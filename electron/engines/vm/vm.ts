@@ -11,6 +11,7 @@ import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, EngineImages } from '../engine.ts';
 import type { FoundImage } from '../found-resources.ts';
 import type { HostEnvironment } from '../../lib/host.ts';
+import { createUnsupportedClients } from '../clients.ts';
 import { createUnsupportedSidecars } from '../links.ts';
 import { buildStaticHosts } from '../node-names.ts';
 import { getSavedImageTag } from '../snapshot-names.ts';
@@ -114,6 +115,7 @@ export async function openVmEngine({ host, containerImages, ...options }: VmEngi
     },
     links: createSwitchLinks(api, socketPath),
     sidecars: createUnsupportedSidecars('Virtual machines'),
+    clients: createUnsupportedClients('virtual machines'),
     nodes: {
       ...dockerClient.nodes,
       create: async ({ snapshot, ...requestedSpec }, signal) => {

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
+import { includeClientNodes } from '../../engines/clients.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
 import { sidecarImageName, type Images } from '../../engines/images/images.ts';
 import type { Labs } from '../../core/labs/labs.ts';
@@ -50,7 +51,7 @@ export async function openCapture(
   deps: CaptureDependencies,
   ...[lab, request, options]: Parameters<OpenCapture>
 ): Promise<Capture> {
-  const findResources = () => deps.labs.requireResources(lab);
+  const findResources = async () => includeClientNodes(await deps.labs.requireResources(lab));
   const resources = await findResources();
   const { points, notes } = selectCapturePoints(lab, resources, request);
   const labRequest = readLabRequest(lab, resources);

@@ -1,6 +1,7 @@
 import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Observed } from '../../../shared/model/observed.ts';
+import { omitKeys } from '../../../shared/omit-keys.ts';
 
 const hiddenObservation: Observed = { source: 'hidden by a challenge', observedAt: null, answers: false };
 
@@ -28,6 +29,7 @@ export function concealLabView(view: LabView, symptom: string): LabView {
     networks,
     at,
     ...(place === undefined ? {} : { place, cli: cli ?? null }),
+    ...(view.clients && { clients: view.clients.map((client) => omitKeys(client, 'connections')) }),
     concealed: true,
     state: runId === null ? 'unknown' : 'forming',
     nodes: view.nodes.map((node) => {

@@ -3,16 +3,19 @@ import { toWireError, type WireError } from '../../../shared/errors.ts';
 import { sortLogLines, getLaterTime, type LogBatch, type LogNote } from '../../../shared/model/logs.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { TopicInput } from '../../../shared/rpc/topics.ts';
-import type { Engine } from '../../engines/engine.ts';
+import { listClientNodes } from '../../engines/clients.ts';
+import type { Engines } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { Labs } from '../../core/labs/labs.ts';
 import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import { NodeLogReader, type NewLogLines } from '../../core/evidence/logs/node-log-reader.ts';
 import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
+import { ClientLogReader, clientLogName } from './client-log-reader.ts';
 
 export interface LogDependencies {
-  readonly engine: Pick<Engine, 'exec' | 'copyTailFrom'>;
+  /** Without `getForLab`, the output of client nodes is left out. */
+  readonly engine: Pick<Engines, 'exec' | 'copyTailFrom'> & Partial<Pick<Engines, 'getForLab'>>;
   readonly labs: Pick<Labs, 'requireResources'>;
   readonly recipes: Catalogue;
 }
@@ -28,6 +31,8 @@ const maxConcurrentNodes = 4;
 const olderLinesBudgetFactor = 16;
 /** The most bytes that one poll reads, unless older lines are requested (`olderLinesBudgetFactor`). */
 const budgetBytes = { total: 8 * 2 ** 20, perFile: 256 * 2 ** 10 };
+/** The same limit for the output of a client node, which the engine only counts in lines. */
+const budgetLinesPerClient = 2000;
 
 /**
  * Streams a lab's logs: first the end of each file, then the lines that are added. Problems with reading a node are
@@ -82,11 +87,15 @@ export function watchLogs(
 /** Polls the logs of all nodes of a lab, or of one node, and merges their lines by time. */
 export class LabLogReader {
   readonly #readersByNode = new Map<string, NodeLogReader>();
+  readonly #clientReader: ClientLogReader;
+  #hasPolled = false;
 
   constructor(
     private readonly deps: LogDependencies,
     private readonly input: TopicInput<'logs'>,
-  ) {}
+  ) {
+    this.#clientReader = new ClientLogReader(budgetLinesPerClient * (input.long === true ? olderLinesBudgetFactor : 1));
+  }
 
   /** Returns the lines that were added since the last poll. @throws LabError 'input/unknown' | 'engine/unreachable' */
   async poll(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
@@ -95,10 +104,13 @@ export class LabLogReader {
     const { logs: logFiles = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
     const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
     const nodes = allNodes.filter(({ node }) => onlyNode === undefined || node === onlyNode);
+    const allClients = listClientNodes(found);
+    const clients = allClients.filter(({ node }) => onlyNode === undefined || node === onlyNode);
     // A node that existed at an earlier poll is no error, because it can be missing briefly while a snapshot is
     // restored.
-    if (onlyNode !== undefined && nodes.length === 0 && !this.#readersByNode.has(onlyNode))
-      throw createNoSuchNodeError(lab, onlyNode, allNodes);
+    if (onlyNode !== undefined && nodes.length + clients.length === 0 && !this.#hasPolled)
+      throw createNoSuchNodeError(lab, onlyNode, [...allNodes, ...allClients]);
+    this.#hasPolled = true;
     const bytesPerFile = Math.floor(
       Math.min(budgetBytes.perFile, budgetBytes.total / (nodes.length * logFiles.length)),
     );
@@ -112,9 +124,13 @@ export class LabLogReader {
     const results: NewLogLines[] = [];
     for (let index = 0; index < nodes.length; index += maxConcurrentNodes)
       results.push(...(await Promise.all(nodes.slice(index, index + maxConcurrentNodes).map(pollNode))));
+    for (const client of clients) {
+      const labEngine = await this.deps.engine.getForLab?.(lab);
+      if (labEngine !== undefined) results.push(await this.#clientReader.poll(labEngine.clients, client));
+    }
     return {
       lines: sortLogLines(results.flatMap(({ lines }) => lines)),
-      files: logFiles.map(({ name }) => name),
+      files: [...logFiles.map(({ name }) => name), ...(clients.length === 0 ? [] : [clientLogName])],
       notes: results.flatMap(({ notes }) => notes),
       // The size limit can make a node's reader skip lines. This is the time from which no node's lines are missing, or
       // null if none were skipped.

@@ -26,6 +26,8 @@ const recordSchema = v.object({
   kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
   /** True for an experiment that upgrades all nodes. */
   isUpgrade: v.exactOptional(v.boolean()),
+  /** True for an experiment with the user's application. If it is interrupted, the next `quorate run` ends it. */
+  hasApplication: v.exactOptional(v.boolean()),
   /** The trial's id, which is part of each row that its clients write. */
   id: v.string(),
   /**

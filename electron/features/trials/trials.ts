@@ -29,6 +29,10 @@ import type { ActionInput } from '../../core/requests/read-actions.ts';
 import type { RunPlanner } from '../../core/runs/plans.ts';
 import { buildUpgradeExperiment } from './experiment/upgrade.ts';
 import { planReplace } from '../../core/runs/replace-member.ts';
+import type { ApplicationRequest } from '../../../shared/model/application.ts';
+import { defaultClientName } from '../../../shared/model/client-node.ts';
+import { toZoneField } from '../../../shared/model/zone-layout.ts';
+import type { Applications } from '../applications/applications.ts';
 
 /** Where trials store their results, and the records from which an unfinished (open) trial is rolled back. */
 export interface TrialStores {
@@ -48,6 +52,7 @@ export class Trials {
   constructor(
     private readonly runs: Runs,
     private readonly stores: TrialStores,
+    private readonly applications?: Pick<Applications, 'plan'>,
   ) {}
 
   /**
@@ -79,16 +84,21 @@ export class Trials {
   }
 
   /** Returns what an experiment would do, or its validation errors. @throws LabError 'input/*' */
-  async previewExperiment(lab: string, source: ExperimentSource): Promise<ExperimentPreview> {
-    return previewExperiment(await this.runs.getLabDeps(lab), lab, source);
+  async previewExperiment(
+    lab: string,
+    source: ExperimentSource,
+    application?: ApplicationRequest,
+  ): Promise<ExperimentPreview> {
+    const client = application && { name: application.name ?? defaultClientName, ...toZoneField(application.zone) };
+    return previewExperiment(await this.runs.getLabDeps(lab), lab, source, client);
   }
 
   /**
    * Runs a schedule of faults while a client on every node writes.
    * @throws LabError 'input/*' | 'lab/busy' before anything is changed
    */
-  startExperiment(lab: string, { source, force }: ExperimentRequest): Promise<StartedRun> {
-    return this.#startExperiment(lab, force, () => readExperimentSource(source));
+  startExperiment(lab: string, { source, force, application }: ExperimentRequest): Promise<StartedRun> {
+    return this.#startExperiment(lab, force, () => readExperimentSource(source), application);
   }
 
   /**
@@ -112,6 +122,7 @@ export class Trials {
     lab: string,
     force: boolean,
     readExperiment: (planner: RunPlanner) => Promise<NamedExperiment>,
+    applicationRequest?: ApplicationRequest,
   ): Promise<StartedRun> {
     const runId = await this.runs.beginChange(
       { kind: 'experiment', lab, title: `Experiment on ${lab}` },
@@ -119,6 +130,7 @@ export class Trials {
         planExperiment(deps, lab, await readExperiment(planner), {
           ...this.stores,
           force,
+          application: applicationRequest && (await this.applications?.plan(lab, applicationRequest)),
           planAction: (request) => planner.planActionSteps(lab, request),
           planReplace: (node) => planReplace(deps, planner, lab, { node, force }),
         }),

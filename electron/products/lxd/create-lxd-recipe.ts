@@ -21,11 +21,13 @@ import { describeLxdVersions } from './actions/upgrade.ts';
 import { guardLocalData } from './local-data.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { buildLxdSolutions } from './troubles/solutions.ts';
+import { describeLxdAccess } from './client-access.ts';
 
 /** Creates the recipe for LXD or Incus. Both use the same plans; `dialect` supplies the names and paths that differ. */
 export function createLxdRecipe(dialect: LxdDialect): Recipe {
   return defineRecipe({
     info: buildLxdRecipeInfo(dialect),
+    describeClientAccess: (lab) => describeLxdAccess(dialect, lab),
     programPattern: /^(?:lx[cd]|incus)$/,
     image: dialect.kind,
     logs: [getLxdLogFile(dialect.kind)],

@@ -90,6 +90,13 @@ const pointHostsToNewPrimary = (drill: DrillRequest, nodes: readonly string[], p
  */
 export const openattic = defineRecipe({
   info,
+  describeClientAccess: async (lab) => ({
+    variables: {
+      OPENATTIC_URLS: lab.members.map(({ address }) => `http://${address}:8080/openattic/api`).join(','),
+      // A host that is set up by hand has no token yet.
+      ...(shouldSetUpServers(lab.request) && { OPENATTIC_TOKEN: (await lab.exec(['oaconfig', 'token'])).trim() }),
+    },
+  }),
   image: 'openattic',
   sql: psql,
   logs: [postgresServerLog, agentLog],

@@ -23,10 +23,9 @@ import { postgresFiles } from './files.ts';
 import { postgresData } from './data.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { buildPostgresSolutions } from './troubles/solutions.ts';
+import { describePostgresAccess, printPasswordCommand } from './client-access.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streamingReplication } as const;
-
-const printPasswordCommand = `sed -n 's/.*:${appRoleName}://p' ${clientPasswordFile}`;
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'postgres',
@@ -93,6 +92,7 @@ const describeClients = (lab: string): PostgresClientProfile => ({
  */
 export const postgres = defineRecipe({
   info,
+  describeClientAccess: (lab) => describePostgresAccess(lab, database.id),
   image: 'postgres',
   programPattern: /^(?:psql|pg_\w+)$/,
   sql: psql,

@@ -249,6 +249,17 @@ console:
 connect:
   - { title: etcd, port: 2379, commands: ['etcdctl --endpoints 127.0.0.1:$port endpoint status'] }
 
+application: |
+  # Without a quorum, etcd does not list its members.
+  urls=$(etcdctl member list --command-timeout 1s 2>/dev/null | awk -F ', ' '$5 != "" && $6 == "false" { print $5 }' | sort | paste -sd,) || urls=
+  echo "ETCDCTL_ENDPOINTS=${urls:-http://${addresses// /:2379,http://}:2379}"
+  login=${ETCDCTL_USER:-}
+  [ -z "$login" ] || echo "ETCDCTL_USER=${login%%:*}"
+  [[ $login != *:* && -z ${ETCDCTL_PASSWORD:-} ]] || echo "ETCDCTL_PASSWORD=${ETCDCTL_PASSWORD:-${login#*:}}"
+  for name in ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY; do
+    [ -z "${!name:-}" ] || echo "$name<${!name}"
+  done
+
 tests:
   - { title: The quota is used up, set: { quota: 4 }, do: fill, expect: no-writes, repair: free-space }
 

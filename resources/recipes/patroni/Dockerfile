@@ -3,7 +3,7 @@ FROM quorate/node
 # dpkg must know that it is gone, or apt would not install it for a package that needs it.
 RUN mkdir -p /etc/postgresql-common/createcluster.d \
  && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf \
- && install-packages etcd-server etcd-client patroni python3-etcd postgresql \
+ && install-packages etcd-server etcd-client haproxy patroni python3-etcd postgresql socat \
  && sed -i '/^Package: postgresql-17$/,/^$/s/ libllvm[^,]*,//' /var/lib/dpkg/status && dpkg --purge libllvm19 libz3-4 \
  && rm -rf /etc/patroni /usr/lib/postgresql/17/lib/bitcode /usr/lib/postgresql/17/lib/llvmjit* \
  && install -d -o root -g postgres -m 0750 /etc/patroni

@@ -28,6 +28,11 @@ settings:
     help: Without etcd, the primary goes on as long as every other Patroni responds to it.
     type: boolean
     default: false
+  haproxy:
+    title: HAProxy for applications
+    help: For drivers that take one host. Each application of `quorate run` gets an HAProxy on 127.0.0.1, which finds the primary by Patroni's health checks.
+    type: boolean
+    default: false
 
 services:
   etcd: { run: exec etcd --config-file /etc/etcd.yaml }
@@ -525,6 +530,51 @@ connect:
       ['PGPASSWORD=$(quorate exec -n $lab $node -- cut -d: -f5 /root/.pgpass) psql -h 127.0.0.1 -p $port -U postgres']
   - { title: Patroni, port: 8008, commands: ['curl 127.0.0.1:$port/cluster'] }
   - { title: etcd, port: 2379, commands: ['etcdctl --endpoints 127.0.0.1:$port get --prefix /service/lab/'] }
+
+application:
+  variables: |
+    port=${PGPORT:-5432}
+    api=$(sed -n '/^restapi:/,/^[a-z]/p' /etc/patroni/config.yml)
+    apiPort=$(grep -oPm 1 'listen: *\S*:\K\d+' <<<"$api") || apiPort=8008
+    if [[ $api == *certfile* ]]; then scheme=https; else scheme=http; fi
+    servers=${addresses// /:$port,}:$port
+    echo "POSTGRES_SERVERS=$servers"
+    echo "PATRONI_URLS=$scheme://${addresses// /:$apiPort,$scheme://}:$apiPort"
+    if [ "$haproxy" = true ]; then hosts=127.0.0.1 port=5432 servers=127.0.0.1:5432; else hosts=${addresses// /,}; fi
+    password=$([ ! -e /root/.pgpass ] || sed -n 's/^\*:\*:\*:postgres://p' /root/.pgpass | head -n 1)
+    printf '%s\n' "PGHOST=$hosts" "PGPORT=$port" PGUSER=postgres "PGPASSWORD=$password" PGDATABASE=postgres PGTARGETSESSIONATTRS=read-write
+    echo "DATABASE_URL=postgresql://postgres:$(jq -rn --arg text "$password" '$text | @uri')@$servers/postgres?target_session_attrs=read-write"
+  proxy:
+    title: HAProxy
+    when: haproxy
+    # The checks are as frequent as in Patroni's own example. Sessions with a server that fails them are closed.
+    run: |
+      url=${PATRONI_URLS%%,*} tls=
+      [[ $url != https:* ]] || tls='check-ssl verify none'
+      listen() {
+        printf '%s\n' "listen $1" "  bind 127.0.0.1:$2" "  option httpchk GET /$1" '  http-check expect status 200'
+        for server in ${POSTGRES_SERVERS//,/ }; do
+          echo "  server ${server%:*} $server check port ${url##*:} $tls inter 3s fall 3 rise 2 on-marked-down shutdown-sessions"
+        done
+      }
+      cat >/tmp/haproxy.cfg <<EOF
+      global
+        maxconn 1000
+        max-spread-checks 10ms
+        stats socket /tmp/haproxy.sock
+      defaults
+        mode tcp
+        timeout connect 4s
+        timeout check 5s
+        timeout client 30m
+        timeout server 30m
+      $(listen primary 5432)
+      $(listen replica 5433)
+      EOF
+      exec haproxy -db -f /tmp/haproxy.cfg
+    # HAProxy sends clients to every server that it has not checked yet.
+    ready: |
+      until stats=$(socat - /tmp/haproxy.sock <<<'show stat' 2>/dev/null) && [[ $stats == *replica* && $stats != *INI,* ]]; do sleep 0.05; done
 
 tests:
   - { title: Only one standby is synchronous, nodes: 5, set: { synchronous: true }, expect: 1 }

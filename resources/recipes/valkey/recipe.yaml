@@ -419,6 +419,12 @@ connect:
   - { title: Valkey, port: 6379, commands: [valkey-cli -p $port] }
   - { title: Sentinel, port: 26379, commands: [valkey-cli -p $port SENTINEL CKQUORUM lab] }
 
+application: |
+  port=$(awk '$1 == "port" { port = $2 } END { print port ? port : 26379 }' /etc/valkey/sentinel.conf)
+  echo "SENTINELS=${addresses// /:$port,}:$port"
+  echo SENTINEL_NAME=lab
+  [ -z "${REDISCLI_AUTH:-}" ] || echo "REDISCLI_AUTH=$REDISCLI_AUTH"
+
 tests:
   - { title: The quorum is larger than the majority, set: { quorum: 3 }, expect: followers }
   - { title: No replica may be promoted, on: followers, do: priority, with: { priority: 0 }, expect: followers }

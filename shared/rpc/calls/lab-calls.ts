@@ -84,7 +84,13 @@ export const labCalls = {
    * Resolves `words`, which are nodes, zones or roles such as `leader`, to nodes. With `port`, a role refers to the
    * database that serves that port.
    */
-  'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
+  'node.resolve': v.strictObject({
+    lab: v.string(),
+    words: v.array(v.string()),
+    port: v.optional(v.number()),
+    /** Whether a client node can be named, also as part of its zone. */
+    acceptsClients: v.optional(v.boolean()),
+  }),
   'member.add': v.strictObject({ lab: v.string(), zone: v.optional(v.string()) }),
   'member.remove': memberRemovalInput,
   'member.replace': memberRemovalInput,

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { applicationRequest } from '../../model/application.ts';
 import type { PcapChunk } from '../../model/capture.ts';
 import { drillInput } from '../../model/drill.ts';
 import {
@@ -25,15 +26,21 @@ export const trialCalls = {
   /** The experiments that are part of Quorate. With `lab`, only those that fit it. */
   'experiment.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** What an experiment would do in a lab, or its validation errors. Changes nothing. */
-  'experiment.preview': v.strictObject({ lab: v.string(), source: experimentSource }),
+  'experiment.preview': v.strictObject({
+    lab: v.string(),
+    source: experimentSource,
+    application: v.optional(applicationRequest),
+  }),
   /**
    * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. With `force`,
-   * the scheduled actions may also erase data that these clients did not write.
+   * the scheduled actions may also erase data that these clients did not write. With `application`, the user's
+   * application runs in a client node meanwhile.
    */
   'lab.experiment': v.strictObject({
     lab: v.string(),
     source: experimentSource,
     force: v.optional(v.boolean(), false),
+    application: v.optional(applicationRequest),
   }),
   /** The whole report of an experiment, by its id in the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),

@@ -10,6 +10,7 @@ import type {
   EngineVolumes,
 } from '../../../electron/engines/engine.ts';
 import type { EngineEvent, FoundResources, FoundNode } from '../../../electron/engines/found-resources.ts';
+import { createUnsupportedClients } from '../../../electron/engines/clients.ts';
 import type { EngineLinks, EngineSidecars } from '../../../electron/engines/links.ts';
 import type { AttachedProcess, AttachOptions, ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
 import type { EngineTraits } from '../../../electron/engines/traits.ts';
@@ -231,6 +232,8 @@ export class FakeEngine implements Engine, Engines {
       ),
     remove: (name) => this.callLog.run('removeSidecar', [name], () => this.runningSidecars.get(name)?.exit(137)),
   };
+
+  readonly clients = createUnsupportedClients('a fake engine');
 
   readonly volumes: EngineVolumes = {
     list: (lab) => this.callLog.run('volumes', [lab], () => this.storedVolumes.listNames(lab)),

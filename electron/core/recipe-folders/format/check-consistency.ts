@@ -151,8 +151,8 @@ function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
 }
 
 /**
- * Checks the range of port numbers, the settings that `connect` names as ports, and that no log has the name of a
- * service.
+ * Checks the range of port numbers, the settings that `connect` and `application` name, and that no log has the name of
+ * a service.
  */
 function checkPortsAndLogs(recipe: RecipeFile, findings: ValidationFindings): void {
   const { ports, connect, settings, logs, services } = recipe;
@@ -167,6 +167,14 @@ function checkPortsAndLogs(recipe: RecipeFile, findings: ValidationFindings): vo
     if (settings.some(({ key, type }) => key === port && type !== 'integer'))
       findings.refuse(path, [`The setting "${port}" is not a number.`, 'Give it `type: integer`.']);
   }
+  const proxySetting = recipe.application?.proxy?.when ?? null;
+  const proxySettingPath = ['application', 'proxy', 'when'];
+  createReferenceChecker(recipe, findings)(proxySettingPath, proxySetting, 'setting');
+  if (settings.some(({ key, type }) => key === proxySetting && type !== 'boolean'))
+    findings.refuse(proxySettingPath, [
+      `The setting "${proxySetting}" is not true or false.`,
+      'Give it `type: boolean`.',
+    ]);
   for (const { name } of logs.filter((log) => services.some((service) => service.name === log.name)))
     findings.refuse(
       ['logs', name],

@@ -18,6 +18,7 @@ import { dataScriptsShape, recoveryShape, upgradeShape } from './operation-keys.
 import { stepListShape } from './step-keys.ts';
 import { actionShape } from './action-keys.ts';
 import { canaryShape } from './canary-keys.ts';
+import { applicationShape } from './application-keys.ts';
 import { connectionShape, logShape, portKeyShape, serviceShape, toFilePort } from './service-keys.ts';
 import { testShape } from './test-keys.ts';
 
@@ -158,6 +159,11 @@ const topLevelKeysShape = section(
       [],
       "How clients on the user's machine connect to a forwarded port. The commands are shown, and never run.",
     ),
+    application: optional(
+      applicationShape,
+      null,
+      "The script that prints the variables which the product's drivers read, for the application in `quorate run`. See `variables` for its output.",
+    ),
     ports: optional(
       mapShape(portKeyShape, strictLineShape(24), 'names by port', { max: 20 }),
       [],
@@ -189,6 +195,7 @@ const topLevelKeysShape = section(
       parameters: 'settings',
       memory: 'memoryMiB',
       client: 'canary',
+      environment: 'application',
     },
   },
 );

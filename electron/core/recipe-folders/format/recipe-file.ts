@@ -42,6 +42,8 @@ export interface RecipeFile {
   readonly databases: readonly FileDatabase[];
   /** Client commands for the shell of the user's own machine. Quorate only displays them. */
   readonly connect: readonly ConnectionTemplate[];
+  /** How the user's application reaches the cluster. */
+  readonly application: FileApplication | null;
   /** The names that packet captures show for ports. The ports of databases are not listed here. */
   readonly ports: readonly FilePort[];
   /** The log files. The output of each service is a log too, but is not listed here. */
@@ -383,4 +385,17 @@ export function getActionEffect(
   if (action.repairs === 'server') return action.loses === null ? 'none' : 'replaces node';
   // A `majority` database elects its leader itself, so no action can promote a replica with old data.
   return action.onlyReads || databases.every(({ kind }) => kind === 'majority') ? 'none' : 'unknown';
+}
+
+/** The value of the key `application`. */
+export interface FileApplication {
+  /** Prints the environment variables of a client node. */
+  readonly variables: BashScript;
+  readonly proxy: {
+    readonly title: string;
+    /** The key of the boolean setting that turns it on. Null if it is always on. */
+    readonly when: string | null;
+    readonly run: BashScript;
+    readonly ready: BashScript;
+  } | null;
 }

@@ -89,6 +89,7 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
         user: canary?.user ?? null,
       }),
     ),
+    ...listApplicationScripts(recipe),
     ...tests.flatMap(({ title, run }, index) =>
       scriptIfPresent(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),
@@ -114,6 +115,21 @@ function listStepScripts(path: YamlPath, titlePrefix: string, steps: readonly Fi
   return steps.flatMap(({ title, run, user }, index) =>
     scriptIfPresent([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
   );
+}
+
+function listApplicationScripts({ application }: RecipeFile): readonly RecipeScript[] {
+  return [
+    ...scriptIfPresent(['application', 'variables'], 'application: variables', application?.variables ?? null, {
+      kind: 'client',
+      user: null,
+    }),
+    ...(['run', 'ready'] as const).flatMap((key) =>
+      scriptIfPresent(['application', 'proxy', key], `application: proxy: ${key}`, application?.proxy?.[key] ?? null, {
+        kind: 'proxy',
+        user: null,
+      }),
+    ),
+  ];
 }
 
 function listDatabaseScripts(database: FileDatabase): readonly RecipeScript[] {

@@ -19,9 +19,12 @@ export const variablesByScriptKind = {
   /** For `recoverQuorum.log.lastWrite`. */
   file: [...clientVariables, 'file', 'loadId'],
   /**
-   * For `canary.prepare` and `canary.list`. They get no `leader`, because a client has to find the leader by itself.
+   * For `canary.prepare`, `canary.list` and `application`. They get no `leader`, because a client has to find the
+   * leader by itself.
    */
   client: clientVariables,
+  /** For the scripts of `application.proxy`, which run in no node. */
+  proxy: ['lab', 'addresses', 'members'],
   /** For `canary.remove`. `drill` is the name of a series of writes. */
   series: [...clientVariables, 'drill'],
   /** For `canary.write` and `canary.has`. `n` is the number of the write. */

@@ -8,7 +8,7 @@ import { withLinksLock, type EngineLinks, type LinkChangeOptions } from '../../l
 import type { EngineTraits } from '../../traits.ts';
 import type { DockerApi } from '../api.ts';
 import { removeHelperContainer } from '../attached-container.ts';
-import { inspectNode, listNodes } from '../list.ts';
+import { inspectNodeOrClient, listClients, listNodes } from '../list.ts';
 import { killDockerNode } from '../nodes.ts';
 import { listNetworks } from '../networks.ts';
 import { checkKernel } from './check-kernel.ts';
@@ -121,7 +121,9 @@ export class SidecarLinks implements EngineLinks {
     const node = await this.#findNodeWithSidecar(id, () => true);
     if (node === null) return;
     await withLinksLock(node.lab, /* signal */ null, async () => {
-      const nodeSidecars = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
+      const nodeSidecars = (await listSidecars(this.api, node.lab)).filter(
+        (sidecar) => sidecar.node === node.node && sidecar.id !== id,
+      );
       if (keepsFaults) await this.#storeFaultsInIsolatedSidecar(node);
       // Kill the node first, or its servers would briefly reach the other side of a cut.
       if (node.state === 'running') await killDockerNode(this.api, id);
@@ -146,8 +148,8 @@ export class SidecarLinks implements EngineLinks {
    * has no such sidecars.
    */
   async #findNodeWithSidecar(id: string, isWanted: (sidecar: ListedSidecar) => boolean): Promise<FoundNode | null> {
-    const sidecars = (await listSidecars(this.api)).filter(isWanted);
-    const inspectedNode = sidecars.length === 0 ? null : await inspectNode(this.api, id);
+    const sidecars = (await listSidecars(this.api)).filter((sidecar) => sidecar.id !== id && isWanted(sidecar));
+    const inspectedNode = sidecars.length === 0 ? null : await inspectNodeOrClient(this.api, id);
     return sidecars.some(({ lab, node }) => lab === inspectedNode?.lab && node === inspectedNode.node)
       ? inspectedNode
       : null;
@@ -155,11 +157,12 @@ export class SidecarLinks implements EngineLinks {
 
   async #readLabState(lab: string): Promise<LabSidecarState> {
     const { api } = this;
-    const [nodes, networks, allSidecars] = await Promise.all([
+    const [members, networks, allSidecars] = await Promise.all([
       listNodes(api, lab),
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
+    const nodes = [...members, ...(await listClients(api, allSidecars))];
     return {
       engineKind: this.engineKind,
       nodes,

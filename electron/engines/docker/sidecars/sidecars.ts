@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { clientPurpose, labelKeys } from '../../labels.ts';
 import type { EngineSidecars } from '../../links.ts';
 import type { DockerApi } from '../api.ts';
 import { removeHelperContainer } from '../attached-container.ts';
-import { inspectNode } from '../list.ts';
+import { inspectNodeOrClient } from '../list.ts';
 import { listSidecars } from './containers.ts';
 import { startSidecar } from './run.ts';
 
@@ -14,7 +16,7 @@ import { startSidecar } from './run.ts';
 export const createDockerSidecars = (api: DockerApi, engineKind: 'docker' | 'podman'): EngineSidecars => ({
   run: async (spec, signal) => {
     // Check the state first, because Podman would start a stopped node for its sidecar.
-    const state = (await inspectNode(api, spec.node.id))?.state;
+    const state = (await inspectNodeOrClient(api, spec.node.id))?.state;
     if (state !== 'running' && state !== 'paused')
       throw new LabError('node/not-running', `${spec.node.node} is not running.`);
     const name = `${spec.node.name}-${spec.purpose}-${randomUUID().slice(0, 6)}`;
@@ -33,5 +35,17 @@ export const createDockerSidecars = (api: DockerApi, engineKind: 'docker' | 'pod
     return sidecarProcess;
   },
   list: async (lab) => (await listSidecars(api, lab)).map(({ name }) => name),
-  remove: (name) => removeHelperContainer(api, name),
+  remove: async (name) => {
+    // Podman refuses to remove a client node while other containers share its network.
+    if (engineKind === 'podman') await removeSidecarsOfClient(api, name);
+    await removeHelperContainer(api, name);
+  },
 });
+
+/** If this container is a client node, removes its sidecars. */
+async function removeSidecarsOfClient(api: DockerApi, name: string): Promise<void> {
+  const sidecars = await listSidecars(api);
+  const client = sidecars.find((one) => one.name === name && one.labels[labelKeys.sidecar] === clientPurpose);
+  const dependents = sidecars.filter((one) => one !== client && one.lab === client?.lab && one.node === client.node);
+  await waitForAll(dependents.map(({ id }) => removeHelperContainer(api, id)));
+}

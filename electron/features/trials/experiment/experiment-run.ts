@@ -20,6 +20,8 @@ import { canEraseData, type ResolvedExperiment } from './preview.ts';
 import { buildExperimentReport, buildExperimentView, type ExperimentProgress } from './report.ts';
 import { ScheduleStepRunner } from './step-runner.ts';
 import { TrialDisks, type PlanReplace } from '../faults/trial-disks.ts';
+import type { Application } from '../../applications/application.ts';
+import { ApplicationSteps } from './application-steps.ts';
 
 /** How long the experiment's view is cached while the clients write, since building it checks the whole history. */
 const viewCacheMs = 500;
@@ -32,6 +34,8 @@ export interface ExperimentRunDependencies {
   readonly results: Pick<Results, 'storeExperiment'>;
   /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
+  /** The user's application, which then runs from before the first step until after the rollback. */
+  readonly application?: Application | undefined;
 }
 
 /**
@@ -40,19 +44,17 @@ export interface ExperimentRunDependencies {
  * `trial` holds the lab, the clients and what has to be rolled back. `stage` runs steps, and shows them to the user.
  */
 export class ExperimentRun implements TrialConductor {
-  readonly #progress: ExperimentProgress = {
-    startedAt: null,
-    stoppedAt: null,
-    isScheduleComplete: false,
-    finalRead: null,
-  };
+  readonly #progress: ExperimentProgress;
   #cachedView: { readonly value: ExperimentView; readonly expiresAt: number } | null = null;
 
   constructor(
     private readonly trial: Trial,
     private readonly experiment: ResolvedExperiment,
     private readonly dependencies: ExperimentRunDependencies,
-  ) {}
+  ) {
+    const { application } = dependencies;
+    this.#progress = { startedAt: null, stoppedAt: null, isScheduleComplete: false, finalRead: null, application };
+  }
 
   isRolledBack(): boolean {
     return this.trial.isRolledBack;
@@ -89,11 +91,14 @@ export class ExperimentRun implements TrialConductor {
       // While it waits, the step runner has the view refreshed whenever it has expired.
       isViewExpired: () => Date.now() > (this.#cachedView?.expiresAt ?? 0),
     });
+    const applicationSteps = dependencies.application && new ApplicationSteps(stage, trial, dependencies.application);
     await stage.runSteps(this.#buildGuardSteps());
     try {
       await runTrial(stage, trial, {
-        runSchedule: () => this.#runSchedule(stage, stepRunner),
+        runSchedule: () => this.#runSchedule(stage, stepRunner, applicationSteps),
         endFaults: async (tryUndoPart) => {
+          // If the schedule has ended early, there is no verdict to wait for, so the application must stop writing.
+          if (!this.#progress.isScheduleComplete) await applicationSteps?.remove();
           // `tryUndoPart` runs one part of the rollback, and returns whether it succeeded. If not, it records the
           // failure under the given text.
           const isSafeToEndFaults = await tryUndoPart('A node cannot come back', waitUntilSafe);
@@ -102,7 +107,9 @@ export class ExperimentRun implements TrialConductor {
         },
         checkRows: () => this.#checkWrites(stage),
       });
+      if (this.#progress.isScheduleComplete) await applicationSteps?.awaitVerdict();
     } finally {
+      await applicationSteps?.remove();
       await this.#storeReport();
     }
     if (!trial.isRolledBack)
@@ -131,11 +138,26 @@ export class ExperimentRun implements TrialConductor {
     );
   }
 
-  async #runSchedule(stage: TrialStage, stepRunner: ScheduleStepRunner): Promise<void> {
+  async #runSchedule(
+    stage: TrialStage,
+    stepRunner: ScheduleStepRunner,
+    applicationSteps: ApplicationSteps | undefined,
+  ): Promise<void> {
+    const { application } = this.dependencies;
+    const { steps } = this.experiment;
+    const firstFault = steps.find(({ kind }) => kind !== 'wait');
     try {
-      await this.#prepareLinks(stage);
+      await this.#prepareLinkImage(stage);
       await this.#startClients(stage);
-      for (const step of this.experiment.steps) await stepRunner.run(step);
+      if (firstFault !== undefined) application?.expectFault();
+      await applicationSteps?.start();
+      await this.#recordExistingLinkFaults();
+      for (const [index, step] of steps.entries()) {
+        // Faults that the application never meets would test nothing.
+        if (application?.hasEnded === true && (index === 0 || step === firstFault)) return;
+        await stepRunner.run(step);
+        if (step === firstFault) application?.markFaultInPlace();
+      }
       this.#updateProgress({ isScheduleComplete: true });
     } catch (error) {
       // An 'input/*' error promises that nothing was changed, which does not hold once the schedule has begun.
@@ -151,14 +173,23 @@ export class ExperimentRun implements TrialConductor {
     }
   }
 
-  /** If the schedule has link faults, prepares their image, and records the existing link faults for the rollback. */
-  async #prepareLinks(stage: TrialStage): Promise<void> {
-    const { deps, name: labName, faults } = this.trial;
-    if (!this.experiment.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
-    // Build the sidecar image in advance, or the first link fault would wait for the build.
+  get #hasLinkFaults(): boolean {
+    return this.experiment.steps.some(({ kind }) => kind === 'link' || kind === 'partition');
+  }
+
+  /** Builds the sidecar image in advance, or the first link fault would wait for the build. */
+  async #prepareLinkImage(stage: TrialStage): Promise<void> {
+    const { deps } = this.trial;
+    if (!this.#hasLinkFaults) return;
     const image = { folder: sidecarImageName, tag: await deps.images.tag(sidecarImageName) };
     if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.exists(image.tag)))
       await stage.runSteps([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
+  }
+
+  /** If the schedule has link faults, records the existing ones for the rollback, including the application's. */
+  async #recordExistingLinkFaults(): Promise<void> {
+    const { deps, name: labName, faults } = this.trial;
+    if (!this.#hasLinkFaults) return;
     // Read the existing link faults through an edit that changes nothing. Unlike a plain listing, an edit also returns
     // the faults of nodes that are down.
     const { links: existingLinks } = await editLinks(deps, labName, (currentLinks) => currentLinks);

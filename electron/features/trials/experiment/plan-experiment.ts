@@ -9,7 +9,7 @@ import { readTrialLab, listServingNodes, requireUnsplitDatabase, type TrialLab }
 import { Trial } from '../trial.ts';
 import { ExperimentRun, type ExperimentRunDependencies } from './experiment-run.ts';
 import type { NamedExperiment } from './file/sources.ts';
-import { resolveExperiment } from './preview.ts';
+import { resolveExperiment, withPlannedClient } from './preview.ts';
 
 /**
  * Validates an experiment against a lab, creates the trial's record, and plans the run.
@@ -23,7 +23,8 @@ export async function planExperiment(
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, labName);
   await experimentOptions.openTrials.assertNoOtherTrial(labName, lab.resources);
-  const resolved = resolveExperiment(deps, lab, namedExperiment, experimentOptions.force);
+  const { application, force } = experimentOptions;
+  const resolved = resolveExperiment(deps, withPlannedClient(lab, application?.client), namedExperiment, force);
   const { isUpgrade } = namedExperiment;
   const [firstError] = resolved.errors;
   // An upgrade's schedule is generated, so report the error without a position in a file.
@@ -39,7 +40,12 @@ export async function planExperiment(
     leaders: listInitialLeaders(lab),
   });
   const experimentRun = new ExperimentRun(
-    new Trial(deps, lab, { ...record, ...(isUpgrade ? { isUpgrade } : {}) }, experimentOptions.openTrials),
+    new Trial(
+      deps,
+      lab,
+      { ...record, ...(isUpgrade ? { isUpgrade } : {}), ...(application && { hasApplication: true }) },
+      experimentOptions.openTrials,
+    ),
     resolved,
     experimentOptions,
   );

@@ -1,3 +1,4 @@
+import type { NamedClient } from '../../../../shared/model/client-node.ts';
 import type { ExperimentCard, ExperimentPreview, ExperimentSource } from '../../../../shared/model/experiment.ts';
 import { findUnsupportedFeature } from '../../../engines/unsupported-features.ts';
 import { checkStepsAgainstLab, type StepValidationContext } from './file/check-steps.ts';
@@ -22,13 +23,25 @@ export interface ResolvedExperiment extends NamedExperiment {
   readonly errors: readonly ValidationError[];
 }
 
+/** A lab whose view may name a client node that does not exist yet. */
+type LabWithClients = Omit<TrialLab, 'view'> & {
+  readonly view: Omit<TrialLab['view'], 'clients'> & { readonly clients?: readonly NamedClient[] };
+};
+
+/** Adds the client node that an experiment is going to start to its lab's view, so that its steps can name it. */
+export function withPlannedClient(lab: TrialLab, client: NamedClient | undefined): LabWithClients {
+  if (client === undefined) return lab;
+  const otherClients = (lab.view.clients ?? []).filter(({ name }) => name !== client.name);
+  return { ...lab, view: { ...lab.view, clients: [...otherClients, client] } };
+}
+
 /**
  * Resolves an experiment for a lab: generates the steps if it only has a seed, and adds the validation errors that
  * depend on the lab.
  */
 export function resolveExperiment(
   deps: RunsDeps,
-  lab: TrialLab,
+  lab: LabWithClients,
   namedExperiment: NamedExperiment,
   force: boolean,
 ): ResolvedExperiment {
@@ -68,11 +81,12 @@ export async function previewExperiment(
   deps: RunsDeps,
   labName: string,
   source: ExperimentSource,
+  client?: NamedClient,
 ): Promise<ExperimentPreview> {
   const namedExperiment = await readExperimentSource(source);
   const lab = await readTrialLab(deps, labName);
   const force = true;
-  const { steps, errors } = resolveExperiment(deps, lab, namedExperiment, force);
+  const { steps, errors } = resolveExperiment(deps, withPlannedClient(lab, client), namedExperiment, force);
   const describeStep = (step: ScheduleStep) => {
     const aliasSuffix = step.as === undefined ? '' : ` (${step.as})`;
     return `${describeScheduleStep(step, lab.recipe.info.actions)}${aliasSuffix}`;

@@ -7,6 +7,7 @@ import type { RowReadResult } from '../clients/trial-rows.ts';
 import { findWrittenDatabase } from '../trial-lab.ts';
 import { describeRollbackFailure, type Trial } from '../trial.ts';
 import { describeSuspension, type Suspension } from '../../../lib/suspensions.ts';
+import type { Application } from '../../applications/application.ts';
 
 /**
  * The maximum number of points of one kind in each client's row of the plot, which is roughly the plot's width in
@@ -29,6 +30,8 @@ export interface ExperimentProgress {
    * reason why the read failed. Null until then.
    */
   finalRead: RowReadResult | null;
+  /** The user's application, if the experiment has one. */
+  readonly application?: Pick<Application, 'buildReport'> | undefined;
 }
 
 /** Builds an experiment's full report: its view, plus every write and read of every client. */
@@ -59,6 +62,7 @@ export function buildExperimentView(
   const histories = collectClientHistories(trial, progress);
   const successfulRead = finalRead !== null && 'rowsBySeries' in finalRead ? finalRead : null;
   const rowsByNode = successfulRead === null ? null : getRowsByClientNode(trial, successfulRead.rowsBySeries);
+  const application = progress.application?.buildReport(startedAt) ?? undefined;
   const analysis = checkHistory(histories, rowsByNode, durationMs);
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
@@ -98,6 +102,7 @@ export function buildExperimentView(
     stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // `left` lists what the rollback could not undo.
     left: trial.rollbackFailures.map(describeRollbackFailure),
+    ...(application && { application }),
   };
 }
 

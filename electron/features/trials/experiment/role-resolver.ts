@@ -1,4 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
+import { withClientsAsNodes } from '../../../../shared/model/client-node.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { resolveTargets } from '../../../../shared/verdict/targets.ts';
 import { findRole } from '../../../../shared/model/role-words.ts';
@@ -41,7 +42,7 @@ export class RoleResolver {
         preferredSplitLeader: trial.findLeader(view),
       };
       try {
-        nodes = resolveTargets(view, selectors, context).map(({ node }) => node);
+        nodes = resolveTargets(withClientsAsNodes(view), selectors, context).map(({ node }) => node);
         return null;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;

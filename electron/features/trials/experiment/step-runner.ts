@@ -14,6 +14,8 @@ import { RoleResolver } from './role-resolver.ts';
 import type { TrialDisks } from '../faults/trial-disks.ts';
 import { formatNodeOrRole } from '../../../../shared/text/link-text.ts';
 import { expandZones } from '../../../../shared/verdict/targets.ts';
+import { withClientsAsNodes } from '../../../../shared/model/client-node.ts';
+import { listNamedClients } from '../../../engines/clients.ts';
 
 type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
 
@@ -165,7 +167,7 @@ export class ScheduleStepRunner {
    * Changes the links once that is safe. It can be unsafe, because a new fault may replace a cut and so reconnect
    * nodes.
    */
-  #applyLinkStep(step: LinkStep, onCommand: EngineCallRecorder): Promise<LinksChanged> {
+  async #applyLinkStep(step: LinkStep, onCommand: EngineCallRecorder): Promise<LinksChanged> {
     const { deps, name: lab, record } = this.trial;
     const hooks: LinkChangeHooks = {
       onCommand,
@@ -173,6 +175,12 @@ export class ScheduleStepRunner {
     };
     if (step.kind === 'partition')
       return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, hooks);
-    return setLinks(deps, { lab, links: listStepLinks(step, record.clients, this.trial.lab.view) }, hooks);
+    const clients = listNamedClients(await deps.labs.requireResources(lab));
+    const allNodes = [...record.clients, ...clients.map(({ name }) => name)];
+    return setLinks(
+      deps,
+      { lab, links: listStepLinks(step, allNodes, withClientsAsNodes({ ...this.trial.lab.view, clients })) },
+      hooks,
+    );
   }
 }

@@ -23,6 +23,7 @@ import { ovsdbDisk } from '../disk.ts';
 import { ovnFiles } from '../files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { activeBackupSolutions } from '../solutions/active-backup.ts';
+import { describeOvnAccess } from '../client-access.ts';
 
 const northbound = {
   id: 'nb',
@@ -107,6 +108,7 @@ const sources: OvnSources = {
  */
 export const ovnActiveBackup = defineRecipe({
   info,
+  describeClientAccess: describeOvnAccess,
   image: 'ovn-active-backup',
   logs: centralLogs,
   listKnownPorts: () => ovnPorts(),

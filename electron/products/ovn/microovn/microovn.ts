@@ -40,6 +40,7 @@ import { microovnFiles } from './files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { microovnSolutions } from '../solutions/microovn.ts';
+import { describeOvnAccess } from '../client-access.ts';
 
 /** Unlike plain OVN, MicroOVN creates a database file that is missing. */
 const ovnTraits = { ...ovsdbRaft.traits, forecast: { ...ovsdbRaft.traits.forecast, afterWipe: 'new-server' } } as const;
@@ -222,6 +223,7 @@ const canary: CanarySpec = {
 /** The recipe `microovn`: a MicroOVN cluster that is set up and resized with MicroOVN's own commands. */
 export const microovn = defineRecipe({
   info,
+  describeClientAccess: (lab) => describeOvnAccess(lab, clientTlsFiles),
   image: 'microovn',
   programPattern: /^micro(?:ovn|cloud)/,
   logs,

@@ -32,6 +32,7 @@ import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { pacemakerSolutions } from '../solutions/pacemaker.ts';
 import { watchPacemakerLab } from './watch-lab.ts';
+import { describeOvnAccess } from '../client-access.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
@@ -114,6 +115,7 @@ const canary: CanarySpec = {
  */
 export const ovnPacemaker = defineRecipe({
   info,
+  describeClientAccess: describeOvnAccess,
   image: 'pacemaker',
   // The product's programs, by which walkthroughs tell commands from prose.
   programPattern: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,

@@ -39,6 +39,7 @@ import { ovnFiles } from '../files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { ovnRaftSolutions } from '../solutions/raft.ts';
+import { describeOvnAccess } from '../client-access.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
@@ -118,6 +119,7 @@ const canary: CanarySpec = {
  */
 export const ovnRaft = defineRecipe({
   info,
+  describeClientAccess: describeOvnAccess,
   image: 'ovn',
   programPattern: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,

@@ -1,5 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { planPartition } from '../../../../../shared/links/partition.ts';
+import { withClientsAsNodes, type NamedClient } from '../../../../../shared/model/client-node.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../../../shared/model/request.ts';
 import { generalRoleNames, listRoleNames, findRole } from '../../../../../shared/model/role-words.ts';
@@ -20,7 +21,7 @@ import { listZones } from '../../../../../shared/model/zones.ts';
 export interface StepValidationContext {
   readonly recipe: Recipe;
   readonly request: LabRequest;
-  readonly view: Pick<LabView, 'name' | 'nodes' | 'networks'>;
+  readonly view: Pick<LabView, 'name' | 'nodes' | 'networks'> & { readonly clients?: readonly NamedClient[] };
   /** For each optional feature, a sentence on why the engine does not support it, or null if it does. */
   readonly unsupportedReasons: Readonly<Record<'pause', string | null>>;
   /** Whether the user accepts that data may be erased. */
@@ -73,6 +74,7 @@ export function checkStepsAgainstLab(
   const { view, unsupportedReasons } = context;
   const nodeNames = view.nodes.map(({ name }) => name);
   const usableNodes = listUsableNodes(view);
+  const clientNames = (view.clients ?? []).map(({ name }) => name);
   const { databases } = context.recipe.info;
   const zones = listZones(view.nodes).map(({ name }) => name);
   const networkRoles = view.networks.map(({ role }) => role);
@@ -82,12 +84,17 @@ export function checkStepsAgainstLab(
     );
     if (step.kind === 'action' && selectors[0] !== step.nodes[0])
       reportError('nodes', `${step.nodes[0]} is a zone, but an action needs one node.`, `Use ${selectors.join(', ')}.`);
+    const nameableClients = step.kind === 'link' || step.kind === 'partition' ? clientNames : [];
     const invalidSelectors = selectors.filter(
-      (selector) => findRole(selector, databases) === undefined && ![...usableNodes, ...aliases].includes(selector),
+      (selector) =>
+        findRole(selector, databases) === undefined &&
+        ![...usableNodes, ...nameableClients, ...aliases].includes(selector),
     );
     for (const selector of invalidSelectors) {
-      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...zones, ...usableNodes].join(', ')}.`;
-      if (nodeNames.includes(selector))
+      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...zones, ...usableNodes, ...nameableClients].join(', ')}.`;
+      if (clientNames.includes(selector))
+        reportError('nodes', `${selector} is a client node, which only a partition or a link can name.`);
+      else if (nodeNames.includes(selector))
         reportError('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
       else reportError('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, choicesFix);
     }
@@ -98,7 +105,8 @@ export function checkStepsAgainstLab(
       (selector, index) => !isFollower(selector) && step.nodes.indexOf(selector) !== index,
     );
     if (duplicate !== undefined) reportError('nodes', `${duplicate} is named twice.`);
-    if (step.as !== undefined && nodeNames.includes(step.as)) reportError('as', `"${step.as}" is the name of a node.`);
+    if (step.as !== undefined && [...nodeNames, ...clientNames].includes(step.as))
+      reportError('as', `"${step.as}" is the name of a node.`);
     if (step.kind === 'node' && step.action === 'pause' && unsupportedReasons.pause !== null)
       reportError('step', unsupportedReasons.pause);
     if (step.kind === 'action') checkAction(step, context, reportError);
@@ -149,7 +157,7 @@ function checkPartitionShape(
   const lab = { ...view, databases: [] };
   const unusedNodes = nodeNames.filter((name) => !expandZones(lab, step.nodes).includes(name));
   const nodes = step.nodes.map((selector) =>
-    nodeNames.includes(selector) || findNamedZone(lab, selector) !== undefined
+    withClientsAsNodes(view).nodes.some(({ name }) => name === selector) || findNamedZone(lab, selector) !== undefined
       ? selector
       : (unusedNodes.shift() ?? selector),
   );

@@ -1,0 +1,44 @@
+import type { Command } from 'commander';
+import type { RunOptions } from '../run/run-options.ts';
+import {
+  addApprovalOptions,
+  jsonOption,
+  repeatableOption,
+  wantsJson,
+  type CommandRunner,
+  type WithJsonOption,
+} from './verb-parts.ts';
+
+/** Declares `quorate run`, with its help texts. */
+export function addRunVerb(program: Command, runner: CommandRunner): void {
+  const command = program
+    .command('run')
+    .description("run your application on a lab's network, also during faults; returns its exit code")
+    .argument('<lab>', 'a lab, or a lab file from which to deploy one for this run')
+    .argument('[command...]', "after `--`; default: the image's own command")
+    .requiredOption('--image <image>', 'the image of your application, which the engine must have')
+    .option('--name <name>', 'the name of its node; default: app')
+    .addOption(
+      repeatableOption(
+        '--mount <folder>',
+        'mount a folder at /work and start there, or write FOLDER:PATH or FOLDER:PATH:ro',
+      ),
+    )
+    .addOption(repeatableOption('--env <name=value>', 'set a variable; a name alone passes on its value here'))
+    .option('--zone <zone>', 'put it into this zone of the lab')
+    .option('--during <experiment>', 'run this built-in experiment or file meanwhile')
+    .option('--ready <text>', 'start the faults after a line with this text or regular expression; default: at once')
+    .option(
+      '--timeout <duration>',
+      'with --during, the time to get ready, and to exit after the faults (default: 60s); otherwise the time to exit',
+    )
+    .option('--force', "run the experiment even if it would erase data, including your application's")
+    .option('--html <file>', 'also save the report with its plot as one HTML file')
+    .addOption(repeatableOption('--set <key=value>', 'override a setting of the lab file'))
+    .option('-n, --no-input', 'do not pass standard input on');
+  addApprovalOptions(command)
+    .addOption(jsonOption())
+    .action((lab: string, words: string[], options: WithJsonOption<RunOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runApplicationCommand(cli, lab, words, options)),
+    );
+}

@@ -1,0 +1,86 @@
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { applicationTimeoutSeconds, type ApplicationRequest } from '../../../shared/model/application.ts';
+import type { ExperimentSource } from '../../../shared/model/experiment.ts';
+import { checkStepsWithoutLab } from '../../features/trials/experiment/file/check-steps.ts';
+import { readExperimentSource } from '../../features/trials/experiment/file/sources.ts';
+import { combineValidationErrors } from '../../lib/files/validation-errors.ts';
+import type { CliContext } from '../cli.ts';
+import { resolveExperimentSource } from '../labs/experiment.ts';
+import type { ReportOptions } from '../labs/report.ts';
+import type { ApprovalOptions } from '../recipes/approve.ts';
+
+/** The options of `quorate run`. */
+export interface RunOptions extends ReportOptions, ApprovalOptions {
+  readonly image: string;
+  readonly name?: string;
+  readonly zone?: string;
+  readonly mount: readonly string[];
+  /** Each as `NAME=VALUE`, or as `NAME` for the value in this process's environment. */
+  readonly env: readonly string[];
+  readonly during?: string;
+  readonly ready?: string;
+  readonly timeout?: string;
+  readonly force?: true;
+  /** The values of `--set`, for a temporary lab. */
+  readonly set: readonly string[];
+  /** False after `--no-input`. */
+  readonly input: boolean;
+}
+
+const timeoutRange = { unit: 's', ...applicationTimeoutSeconds, allowsFractions: true } as const;
+
+/**
+ * Converts the arguments of `quorate run` into the application's request and the experiment, which is null without
+ * `--during`. The experiment is checked as far as possible without a lab.
+ * @throws LabError 'input/*'
+ */
+export async function readRunOptions(
+  cli: CliContext,
+  command: readonly string[],
+  options: RunOptions,
+  isLabTemporary: boolean,
+): Promise<{ readonly request: ApplicationRequest; readonly source: ExperimentSource | null }> {
+  const { image, name, zone, ready, during, timeout } = options;
+  const optionWithoutExperiment = (['ready', 'html', 'force'] as const).find((key) => options[key] !== undefined);
+  if (during === undefined && optionWithoutExperiment !== undefined)
+    throw new LabError('input/invalid', `--${optionWithoutExperiment} needs --during.`, {
+      field: optionWithoutExperiment,
+      fix: '`quorate experiment` lists the built-in experiments.',
+    });
+  if (!isLabTemporary && options.set.length > 0)
+    throw new LabError('input/invalid', '--set needs a lab file, because an existing lab keeps its settings.', {
+      field: 'set',
+    });
+  const request = {
+    image,
+    command,
+    mounts: options.mount,
+    variables: options.env.map(completeVariable),
+    ...(name !== undefined && { name }),
+    ...(zone !== undefined && { zone }),
+    ...(ready !== undefined && { ready }),
+    ...(timeout !== undefined && { timeoutSeconds: parseOptionAmount('timeout', timeout, timeoutRange) }),
+  };
+  const source = await resolveExperimentSource(during, /* seed */ undefined);
+  if (source !== null) await checkExperiment(cli, source);
+  return { request, source };
+}
+
+/** Adds the value from this process's environment to a name, which keeps a secret off the command line. */
+function completeVariable(text: string): string {
+  if (!/^[A-Za-z_]\w*$/.test(text)) return text;
+  const value = process.env[text];
+  if (value !== undefined) return `${text}=${value}`;
+  throw new LabError('input/unknown', `The variable ${text} is not set.`, {
+    field: 'env',
+    fix: `\`--env ${text}=VALUE\``,
+  });
+}
+
+async function checkExperiment({ recipes }: CliContext, source: ExperimentSource): Promise<void> {
+  const { experiment, errors, fileName } = await readExperimentSource(source);
+  const steps = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
+  const allErrors = [...errors, ...checkStepsWithoutLab(steps, recipes.values())];
+  if (allErrors.length > 0) throw combineValidationErrors(allErrors, fileName);
+}

@@ -1,0 +1,35 @@
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import type { ClientProxy, ClientSpec } from '../../engines/clients.ts';
+
+/** The folder of a client node that has the certificates and other files for its drivers. */
+export const clientFilesFolder = '/quorate';
+
+/** What a recipe can use to find out how an application reaches its cluster. */
+export interface AccessContext {
+  readonly request: LabRequest;
+  /** All members with their addresses in the first network, whether they run or not. */
+  readonly members: readonly { readonly node: string; readonly address: string }[];
+  /** The running member in which `exec` and `readFile` work. */
+  readonly node: string;
+  /** Observes the lab, e.g. for the ports on which its servers listen now. */
+  inspect(): Promise<LabView>;
+  /** Runs a command, and returns its output. @throws LabError 'command/*' unless it exits with 0 */
+  exec(argv: readonly string[], environment?: Readonly<Record<string, string>>): Promise<string>;
+  /** Returns null if there is no such file. */
+  readFile(path: string): Promise<Uint8Array | null>;
+}
+
+/** How an application in a client node reaches a cluster. */
+export interface ClientAccess {
+  /** The environment variables that the product's drivers read. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** The files that the variables name, below {@link clientFilesFolder}. */
+  readonly files?: ClientSpec['files'];
+  /** It runs from the recipe's node image. */
+  readonly proxy?: Omit<ClientProxy, 'image'>;
+}
+
+/** Returns the port on which a database's servers accept clients now. Undefined if that is not known. */
+export const findClientPort = async (lab: AccessContext, database: string): Promise<number | undefined> =>
+  (await lab.inspect()).databases.find(({ id }) => id === database)?.ports?.clients;

@@ -1,0 +1,147 @@
+import type { ContainerCreateOptions } from 'dockerode';
+import { LabError } from '../../../../shared/errors.ts';
+import type { ClientProxy, ClientSpec, EngineClients } from '../../clients.ts';
+import type { FoundNode } from '../../found-resources.ts';
+import type { AttachedProcess, NodeAccess } from '../../node-access.ts';
+import type { DockerApi } from '../api.ts';
+import { removeHelperContainer, startAttachedContainer } from '../attached-container.ts';
+import { copyIntoContainer } from '../files.ts';
+import { hasImage } from '../images.ts';
+import { inspectNodeOrClient, listClients } from '../list.ts';
+import { connectContainer } from '../networks.ts';
+import { startDockerNode } from '../nodes.ts';
+import { listSidecars } from '../sidecars/containers.ts';
+import type { SidecarLinks } from '../sidecars/links.ts';
+import {
+  buildClientBody,
+  buildProxiedApplicationBody,
+  formatClientCommand,
+  getApplicationContainerName,
+} from './containers.ts';
+import { readContainerLog } from './log.ts';
+
+const proxyReadyTimeoutMs = 30_000;
+
+interface DockerClientsDependencies extends Pick<NodeAccess, 'exec'> {
+  readonly api: DockerApi;
+  readonly kind: 'docker' | 'podman';
+  readonly cli: string;
+  /** False for an engine on another machine. */
+  readonly isLocal: boolean;
+  readonly links: SidecarLinks;
+}
+
+/** The `EngineClients` of Docker and Podman. */
+export class DockerClients implements EngineClients {
+  constructor(private readonly dependencies: DockerClientsDependencies) {}
+
+  async check({ image, mounts }: Pick<ClientSpec, 'image' | 'mounts'>): Promise<void> {
+    const { api, kind, cli, isLocal } = this.dependencies;
+    if (mounts.length > 0 && !isLocal)
+      throw new LabError('input/invalid', 'The lab runs on another machine, which cannot mount a folder of this one.', {
+        field: 'mount',
+        fix: 'Copy the files into the image.',
+      });
+    const isPresent = await hasImage(api, image).catch((error: unknown) => {
+      // The engine refuses to look for a name that no image can have.
+      if (error instanceof LabError && error.code === 'engine/refused') return false;
+      throw error;
+    });
+    if (isPresent) return;
+    throw new LabError('input/unknown', `${kind === 'docker' ? 'Docker' : 'Podman'} has no image "${image}".`, {
+      field: 'image',
+      fix: `Build or pull it first. \`${cli} images\` lists the images that it has.`,
+    });
+  }
+
+  async create(spec: ClientSpec): Promise<FoundNode> {
+    const { api, kind } = this.dependencies;
+    const id = await this.#createContainer(buildClientBody(spec, kind));
+    try {
+      for (const { name, address } of spec.networks.slice(1)) await connectContainer(api, id, name, address);
+      const client = await inspectNodeOrClient(api, id);
+      if (client === null) throw new LabError('engine/not-found', `${spec.node} was removed while it was created.`);
+      return client;
+    } catch (error) {
+      await removeHelperContainer(api, id);
+      throw error;
+    }
+  }
+
+  async start(client: FoundNode, spec: ClientSpec, signal: AbortSignal): Promise<AttachedProcess> {
+    const { api, kind, links } = this.dependencies;
+    if (spec.proxy === undefined) return this.#startWithLinkFaults(client.id, spec);
+    await links.startNode(client.id, () => startDockerNode(api, client.id));
+    await this.#waitForProxy(client, spec.proxy, signal);
+    return this.#startApplication(await this.#createContainer(buildProxiedApplicationBody(spec, client, kind)), spec);
+  }
+
+  async list(lab?: string): Promise<readonly FoundNode[]> {
+    const { api } = this.dependencies;
+    return listClients(api, await listSidecars(api, lab));
+  }
+
+  readonly readLog: EngineClients['readLog'] = (client, options) =>
+    readContainerLog(this.dependencies.api, getApplicationContainerName(client), options);
+
+  async remove({ id, lab, node }: FoundNode): Promise<void> {
+    const { api, links } = this.dependencies;
+    await links.releaseNode(id, /* keepsFaults */ false);
+    // Otherwise the next client with this name or address would inherit the faults. They go before the container, which
+    // lets a later run complete the removal if this process is killed.
+    await links.change(lab, (faults) => faults.filter(({ from, to }) => from !== node && to !== node), {
+      signal: new AbortController().signal,
+    });
+    await removeHelperContainer(api, id);
+  }
+
+  formatCommand(spec: ClientSpec): Promise<string> {
+    return Promise.resolve(formatClientCommand(this.dependencies.cli, spec));
+  }
+
+  /** This call cannot be cancelled, because the engine would create the container anyway. */
+  async #createContainer(body: ContainerCreateOptions): Promise<string> {
+    const options = { purpose: `create ${body.name ?? 'a client'}`, timeout: 120_000 };
+    return (await this.dependencies.api.withClient(options, (docker) => docker.createContainer(body))).id;
+  }
+
+  async #startWithLinkFaults(id: string, spec: ClientSpec): Promise<AttachedProcess> {
+    const started: AttachedProcess[] = [];
+    const start = async () => void started.push(await this.#startApplication(id, spec));
+    await this.dependencies.links.startNode(id, start).catch((error: unknown) => {
+      // A short command can exit before its faults are in place.
+      const hasExited = started.length > 0 && error instanceof LabError && error.code === 'node/not-running';
+      if (!hasExited) throw error;
+    });
+    return started[0] as AttachedProcess;
+  }
+
+  async #startApplication(id: string, { files, node }: ClientSpec): Promise<AttachedProcess> {
+    const { api } = this.dependencies;
+    if (files.length > 0)
+      await copyIntoContainer(
+        api,
+        id,
+        files.map((file) => ({ ...file, mode: 0o644 })),
+      );
+    return (await startAttachedContainer(api, id, `start ${node}`, { isKeptOnFailure: true })).attached;
+  }
+
+  async #waitForProxy(client: FoundNode, { title, readyCommand }: ClientProxy, signal: AbortSignal): Promise<void> {
+    const { api, exec } = this.dependencies;
+    const result = await exec(client.id, readyCommand, { timeoutMs: proxyReadyTimeoutMs, signal }).catch(
+      (error: unknown) => {
+        // The proxy has exited, and its log says why.
+        if (error instanceof LabError && error.code === 'node/not-running') return null;
+        throw error;
+      },
+    );
+    if (result?.exitCode === 0) return;
+    const log = await readContainerLog(api, client.id, { maxLines: 20 });
+    const problem =
+      result?.timedOut === true ? `was not ready within ${proxyReadyTimeoutMs / 1000} s` : 'did not start';
+    throw new LabError('command/failed', `${title} ${problem}.`, {
+      detail: [...log.map(({ text }) => text), result?.stderr ?? ''].join('\n').trim(),
+    });
+  }
+}

@@ -1,0 +1,215 @@
+import { stripVTControlCharacters } from 'node:util';
+import { LabError } from '../../../shared/errors.ts';
+import {
+  applicationTimeoutSeconds,
+  type ApplicationOutcome,
+  type ApplicationReport,
+} from '../../../shared/model/application.ts';
+import type { NamedClient } from '../../../shared/model/client-node.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { reserveName, type ReservedName } from '../../core/labs/reserved-names.ts';
+import type { EngineCallRecorder } from '../../core/steps/step.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { AttachedProcess } from '../../engines/node-access.ts';
+import { deferred } from '../../lib/deferred.ts';
+import { maskSecrets } from '../../lib/secrets/mask-secrets.ts';
+import { withFallback } from '../../lib/with-timeout.ts';
+import { createClientNode, inheritLinkFaults, type ClientDependencies, type PlannedClient } from './client-node.ts';
+import { summariseOutcome } from './outcome.ts';
+import { OutputRecorder } from './output-recorder.ts';
+import { createReadyTest } from './read-request.ts';
+import { createVariableMasker } from './secrets.ts';
+
+/** The longest time that a timer can wait: about 24 days. */
+const maxTimerMs = 2 ** 31 - 1;
+
+/**
+ * One run of the user's application in a client node: it starts the node, records its output, judges how it has ended,
+ * and removes it. Call {@link remove} in the end, whatever has happened.
+ */
+export class Application {
+  #name: string;
+  #reservation: ReservedName | null = null;
+  #client: FoundNode | null = null;
+  #process: AttachedProcess | null = null;
+  #startedAt: Millis | null = null;
+  #readyAt: Millis | null = null;
+  #lastOutputAt: Millis = 0;
+  #longestSilence: { readonly from: Millis; readonly to: Millis } | null = null;
+  #end: { readonly at: Millis; readonly exitCode: number | null; readonly outcome: ApplicationOutcome } | null = null;
+  /** Whether the application is expected to outlast a fault that is not in place yet. */
+  #isFaultPending = false;
+  readonly #ready = deferred();
+  readonly #ended = deferred();
+  readonly #mask: (text: string) => string;
+  readonly #output: OutputRecorder;
+
+  /** @param onAttach gets the streams of the command as soon as it runs, before any of its output is delivered */
+  constructor(
+    private readonly deps: ClientDependencies,
+    private readonly planned: PlannedClient,
+    private readonly onAttach: (process: AttachedProcess) => void,
+  ) {
+    const { spec, request } = planned;
+    this.#name = spec.node;
+    this.#mask = createVariableMasker(spec.environment);
+    const isReadyLine = createReadyTest(request.ready ?? '');
+    this.#output = new OutputRecorder(this.#mask, (text, at) => {
+      if (this.#readyAt === null && isReadyLine(stripVTControlCharacters(text))) this.#markReady(at);
+    });
+  }
+
+  /** The name and the zone of its client node. */
+  get client(): NamedClient {
+    const { zone } = this.planned.request;
+    return { name: this.#name, ...(zone === undefined ? {} : { zone }) };
+  }
+
+  get hasEnded(): boolean {
+    return this.#end !== null;
+  }
+
+  /** The time limit for getting ready, and for exiting after the faults. */
+  get timeoutMs(): number {
+    return (this.planned.request.timeoutSeconds ?? applicationTimeoutSeconds.default) * 1000;
+  }
+
+  /** Creates and starts the client node. @throws LabError */
+  async start(signal: AbortSignal, onCommand: EngineCallRecorder): Promise<void> {
+    const { deps, planned } = this;
+    this.#reservation = await reserveName('run');
+    const { client, spec } = await createClientNode(deps, planned, this.#reservation.name);
+    [this.#client, this.#name] = [client, client.node];
+    await inheritLinkFaults(deps, planned, client);
+    const commandLine = this.#maskLine(await deps.engine.clients.formatCommand(spec));
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    const starting = deps.engine.clients.start(client, spec, signal);
+    onCommand(commandLine, starting);
+    this.#follow(await starting);
+  }
+
+  /** From now until {@link markFaultInPlace}, an exit counts as too early, whatever its code. */
+  expectFault(): void {
+    this.#isFaultPending = true;
+  }
+
+  markFaultInPlace(): void {
+    this.#isFaultPending = false;
+  }
+
+  /**
+   * Waits until the application is ready, and returns false if it exits or its time is up.
+   * @throws LabError 'cancelled'
+   */
+  async waitUntilReady(signal: AbortSignal): Promise<boolean> {
+    await withFallback(Promise.race([this.#ready.promise, this.#ended.promise]), this.timeoutMs, null, { signal });
+    if (this.#readyAt === null) this.#finish('not-ready');
+    return !this.hasEnded;
+  }
+
+  /** Closes the application's standard input, which tells it that the faults are over. */
+  closeInput(): void {
+    this.#process?.endInput();
+  }
+
+  /** Waits until the application exits. If it does not in time, it has hung. @throws LabError 'cancelled' */
+  async waitForExit(signal: AbortSignal, timeoutMs = maxTimerMs): Promise<void> {
+    await withFallback(this.#ended.promise, timeoutMs, null, { signal });
+    this.#finish('hung');
+  }
+
+  /** Kills the application if it still runs, and removes its client node. @throws LabError 'engine/*' */
+  async remove(): Promise<void> {
+    const client = this.#client;
+    if (this.#startedAt !== null) this.#finish('interrupted');
+    this.#client = null;
+    try {
+      if (client !== null) await this.deps.engine.clients.remove(client);
+    } finally {
+      // If the removal has failed, the next run tries again.
+      this.#reservation?.release();
+      this.#reservation = null;
+    }
+  }
+
+  /** Returns what the application has done so far, or null if it has not started. @param originAt default: its start */
+  buildReport(originAt = this.#startedAt): ApplicationReport | null {
+    if (this.#startedAt === null || originAt === null) return null;
+    const { image, command, ready } = this.planned.request;
+    const { at: endedAt = null, exitCode = null, outcome = null } = this.#end ?? {};
+    const silence = this.#findLongestSilence(endedAt ?? Date.now());
+    const wasReady = this.#readyAt !== null;
+    const facts = {
+      name: this.#name,
+      exitCode,
+      wasReady,
+      ready: ready && this.#maskLine(ready),
+      timeoutMs: this.timeoutMs,
+    };
+    return {
+      name: this.#name,
+      image,
+      command: this.#maskLine(formatShellLine(command)),
+      outcome,
+      summary: outcome === null ? null : summariseOutcome(outcome, facts),
+      exitCode,
+      startedAt: this.#startedAt - originAt,
+      readyAt: this.#readyAt === null ? null : this.#readyAt - originAt,
+      endedAt: endedAt === null ? null : endedAt - originAt,
+      longestSilence: silence && { from: silence.from - originAt, to: silence.to - originAt },
+      lineCount: this.#output.lineCount,
+      lines: this.#output.listLines(originAt),
+    };
+  }
+
+  #maskLine(line: string): string {
+    return maskSecrets(this.#mask(line));
+  }
+
+  #follow(process: AttachedProcess): void {
+    this.#process = process;
+    this.#startedAt = Date.now();
+    if (this.planned.request.ready === undefined) this.#markReady(this.#startedAt);
+    const record = (stream: 'stdout' | 'stderr') => (bytes: Uint8Array) => {
+      if (this.hasEnded) return;
+      const at = Date.now();
+      this.#longestSilence = this.#findLongestSilence(at);
+      this.#lastOutputAt = at;
+      this.#output.add(stream, bytes, at);
+    };
+    process.onData(record('stdout'));
+    process.onStderr(record('stderr'));
+    this.onAttach(process);
+    // The output that has arrived before the listeners is delivered in a microtask, and belongs before the exit.
+    process.onEnd((exitCode) => queueMicrotask(() => this.#finish(this.#judgeExit(exitCode), exitCode)));
+  }
+
+  #judgeExit(exitCode: number | null): ApplicationOutcome {
+    if (exitCode === null) return 'interrupted';
+    if (this.#isFaultPending) return 'ended-early';
+    return exitCode === 0 ? 'passed' : 'failed';
+  }
+
+  #markReady(at: Millis): void {
+    this.#readyAt = this.#lastOutputAt = at;
+    this.#ready.resolve();
+  }
+
+  /** Returns the longest period without output from the time of readiness until `now`. */
+  #findLongestSilence(now: Millis): { readonly from: Millis; readonly to: Millis } | null {
+    const longest = this.#longestSilence;
+    if (this.#readyAt === null) return null;
+    const isLongestNow = longest === null || now - this.#lastOutputAt > longest.to - longest.from;
+    return isLongestNow ? { from: this.#lastOutputAt, to: now } : longest;
+  }
+
+  /** Only the first call counts. */
+  #finish(outcome: ApplicationOutcome, exitCode: number | null = null): void {
+    if (this.hasEnded) return;
+    const at = Date.now();
+    this.#output.end(at);
+    this.#end = { at, exitCode, outcome };
+    this.#ended.resolve();
+  }
+}

@@ -1,0 +1,61 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import { isNodeDisconnected } from '../../core/labs/lab-view.ts';
+import type { ClientAccess } from '../../core/recipes/client-access.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import { findNodeAddress } from '../../engines/nodes/addresses.ts';
+
+const commandTimeoutMs = 30_000;
+
+/** A lab in which an application is about to run. */
+export interface ApplicationLab {
+  readonly request: LabRequest;
+  readonly recipe: Recipe;
+  readonly resources: FoundResources;
+  /** Observes the lab. Later calls return the same view. */
+  readonly inspect: () => Promise<LabView>;
+}
+
+/**
+ * Asks the lab's recipe how an application reaches the cluster, and adds the variables that every client node gets.
+ * @throws LabError 'input/invalid' if no member runs | 'command/*' | 'source/*'
+ */
+export async function readClientAccess(
+  engine: Pick<NodeAccess, 'exec' | 'copyFrom'>,
+  { request, recipe, resources, inspect }: ApplicationLab,
+): Promise<ClientAccess> {
+  const memberNodes = resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null);
+  const runningNodes = memberNodes.filter(({ state }) => state === 'running');
+  const source = runningNodes.find((node) => !isNodeDisconnected(node)) ?? runningNodes[0];
+  if (source === undefined)
+    throw new LabError('input/invalid', `No node of ${request.name} is running.`, {
+      field: 'lab',
+      fix: `\`quorate start ${request.name}\``,
+    });
+  const networkRole = recipe.networks(request)[0]?.role ?? '';
+  const members = memberNodes.map((node) => ({ node: node.node, address: findNodeAddress(node, networkRole) ?? '' }));
+  const access = await recipe.describeClientAccess?.({
+    request,
+    members,
+    node: source.node,
+    inspect,
+    readFile: (path) => engine.copyFrom(source.id, path),
+    exec: async (argv, environment = {}) => {
+      const result = await engine.exec(source.id, argv, { timeoutMs: commandTimeoutMs, environment });
+      if (result.exitCode === 0) return result.stdout;
+      const code = result.timedOut ? 'command/timeout' : 'command/failed';
+      throw new LabError(code, `The variables for the application could not be read on ${source.node}.`, {
+        detail: result.stderr,
+      });
+    },
+  });
+  const commonVariables = {
+    QUORATE_LAB: request.name,
+    QUORATE_ADDRESSES: members.map(({ address }) => address).join(','),
+  };
+  return { ...access, variables: { ...commonVariables, ...access?.variables } };
+}

@@ -1,0 +1,89 @@
+import { stat } from 'node:fs/promises';
+import { posix, resolve } from 'node:path';
+import { LabError } from '../../../shared/errors.ts';
+import type { ApplicationRequest } from '../../../shared/model/application.ts';
+import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
+import { sanitiseInput } from '../../../shared/text/printable.ts';
+import type { ClientMount, ClientSpec } from '../../engines/clients.ts';
+import { describeInvalidName, suggestName } from '../../lib/names.ts';
+
+/** Where a folder is mounted if the user names no path. It is then also the working folder. */
+const defaultMountPath = '/work';
+
+/** The part of a client node that follows from the user's request alone. */
+export type RequestedClient = Pick<ClientSpec, 'image' | 'command' | 'mounts' | 'workingFolder' | 'environment'>;
+
+/**
+ * Checks what can be checked of a request without its lab or its engine.
+ * @throws LabError 'input/*' with the field `image`, `name`, `mount`, `env` or `ready`
+ */
+export async function readApplicationRequest(request: ApplicationRequest): Promise<RequestedClient> {
+  const { image, command, name, ready } = request;
+  // The engine would take other characters for parts of the URL of its API.
+  if (!/^\w[\w./:@-]*$/.test(image) || /\.\.|\/\//.test(image))
+    throw new LabError('input/invalid', `"${sanitiseInput(image)}" is not the name of an image.`, { field: 'image' });
+  if (name !== undefined) checkName(name);
+  if (ready === '') throw new LabError('input/invalid', 'The text that means "ready" is empty.', { field: 'ready' });
+  const mountTexts = request.mounts ?? [];
+  const mounts = await Promise.all(mountTexts.map(readMount));
+  const duplicate = mounts.find(({ path }, index) => mounts.findIndex((one) => one.path === path) < index);
+  if (duplicate !== undefined)
+    throw new LabError('input/invalid', `Two folders would be mounted at ${duplicate.path}.`, {
+      field: 'mount',
+      fix: 'Give one of them a path, as in `./data:/data`.',
+    });
+  const hasDefaultMount = mountTexts.some((text) => parseMount(text).path === undefined);
+  return {
+    image,
+    command,
+    mounts,
+    ...(hasDefaultMount && { workingFolder: defaultMountPath }),
+    environment: Object.fromEntries((request.variables ?? []).map(parseVariable)),
+  };
+}
+
+function checkName(name: string): void {
+  const problem = isNumberedNodeName(name) ? 'such names are for members' : describeInvalidName(name);
+  if (problem === null) return;
+  const suggestion = isNumberedNodeName(name) ? null : suggestName(name);
+  throw new LabError('input/invalid', `"${sanitiseInput(name)}" cannot be the name of a client: ${problem}.`, {
+    field: 'name',
+    ...(suggestion !== null && { fix: `Use \`${suggestion}\`.` }),
+  });
+}
+
+/** Parses `FOLDER[:PATH][:ro]`. The colon of a drive on Windows, as in `C:/src`, belongs to the folder. */
+export function parseMount(text: string): { folder: string; path: string | undefined; isReadOnly: boolean } {
+  const [, folder = '', path, mode] = /^((?:[A-Za-z]:(?=[\\/].*))?.*?)(?::(\/[^:]*))?(?::(ro|rw))?$/s.exec(text) ?? [];
+  return { folder, path, isReadOnly: mode === 'ro' };
+}
+
+async function readMount(text: string): Promise<ClientMount> {
+  const { folder: typedFolder, path = defaultMountPath, isReadOnly } = parseMount(text);
+  const folder = resolve(typedFolder);
+  const stats = typedFolder === '' ? null : await stat(folder).catch(() => null);
+  const options = { field: 'mount', fix: 'Write `FOLDER`, `FOLDER:/PATH` or `FOLDER:/PATH:ro`.' };
+  if (stats === null) throw new LabError('input/unknown', `There is no folder "${typedFolder}".`, options);
+  if (!stats.isDirectory()) throw new LabError('input/invalid', `${typedFolder} is not a folder.`, options);
+  const normalisedPath = posix.resolve(path);
+  if (normalisedPath === '/') throw new LabError('input/invalid', 'A folder cannot be mounted at /.', options);
+  return { folder, path: normalisedPath, isReadOnly };
+}
+
+/** The error does not quote the text, because it may be a secret. */
+function parseVariable(text: string, index: number): readonly [string, string] {
+  const [, name, value = ''] = /^([^\s=\0]+)=([^\0]*)$/.exec(text) ?? [];
+  if (name !== undefined) return [name, value];
+  throw new LabError('input/invalid', `Variable ${index + 1} does not have the form NAME=VALUE.`, { field: 'env' });
+}
+
+/** Returns the test for the line by which an application says that it is ready: it contains the text, or matches it. */
+export function createReadyTest(ready: string): (line: string) => boolean {
+  try {
+    const pattern = new RegExp(ready);
+    return (line) => line.includes(ready) || pattern.test(line);
+  } catch {
+    // A text such as `ready :)` is no regular expression.
+    return (line) => line.includes(ready);
+  }
+}

@@ -1,0 +1,25 @@
+import { isSecret } from '../../lib/secrets/is-secret.ts';
+
+/** A shorter value, such as `1` or `no`, would be found all over the output. */
+const minSecretLength = 4;
+
+/** Matches the password in a URL such as `postgresql://app:PASSWORD@host`. */
+const passwordInUrlPattern = /^[a-z][a-z\d+.-]*:\/\/[^\s:/@]*:(.+)@[^@]*$/i;
+
+/**
+ * Returns a function that replaces the values of the secret ones among these variables by their names, e.g. `$TOKEN`.
+ */
+export function createVariableMasker(variables: Readonly<Record<string, string>>): (text: string) => string {
+  const entries = Object.entries(variables);
+  const secrets = [
+    ...entries.filter(([name, value]) => isSecret(name, value) && !isPathOfKey(name, value)),
+    ...entries.map(([, value]) => ['PASSWORD', passwordInUrlPattern.exec(value)?.[1] ?? ''] as const),
+  ]
+    // Output is masked line by line.
+    .flatMap(([name, value]) => value.split(/\r?\n/).map((part) => ({ name, part })))
+    .filter(({ part }) => part.length >= minSecretLength)
+    .toSorted((a, b) => b.part.length - a.part.length);
+  return (text) => secrets.reduce((masked, { name, part }) => masked.replaceAll(part, () => `$${name}`), text);
+}
+
+const isPathOfKey = (name: string, value: string) => /key$/i.test(name) && /^(?:\/[\w.-]+){2,}$/.test(value);

@@ -1,0 +1,33 @@
+import { findClientPort, type AccessContext, type ClientAccess } from '../../core/recipes/client-access.ts';
+import { clientPasswordFile, defaultPostgresPort } from './commands.ts';
+import { appRoleName } from './deploy.ts';
+
+/** A shell command that prints the password of the clients' role. */
+export const printPasswordCommand = `sed -n 's/.*:${appRoleName}://p' ${clientPasswordFile}`;
+
+/**
+ * Returns the variables of libpq, with which a client tries each server until it finds the primary (PostgreSQL 17,
+ * "Environment Variables" and "Specifying Multiple Hosts"), and the same as a URL.
+ */
+export async function describePostgresAccess(lab: AccessContext, database: string): Promise<ClientAccess> {
+  const [port = defaultPostgresPort, passwords] = await Promise.all([
+    findClientPort(lab, database),
+    // A lab that is set up by hand has no such file.
+    lab.exec(['sh', '-c', `[ ! -e ${clientPasswordFile} ] || ${printPasswordCommand}`]),
+  ]);
+  const [password = ''] = passwords.split('\n');
+  const hosts = lab.members.map(({ address }) => address);
+  const login = password === '' ? appRoleName : `${appRoleName}:${encodeURIComponent(password)}`;
+  const servers = hosts.map((host) => `${host}:${port}`).join(',');
+  return {
+    variables: {
+      PGHOST: hosts.join(','),
+      PGPORT: String(port),
+      PGUSER: appRoleName,
+      ...(password === '' ? {} : { PGPASSWORD: password }),
+      PGDATABASE: appRoleName,
+      PGTARGETSESSIONATTRS: 'read-write',
+      DATABASE_URL: `postgresql://${login}@${servers}/${appRoleName}?target_session_attrs=read-write`,
+    },
+  };
+}

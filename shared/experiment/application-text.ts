@@ -1,0 +1,122 @@
+import type { ApplicationLine, ApplicationReport } from '../model/application.ts';
+import type { ExperimentView } from '../model/experiment.ts';
+import { plural } from '../text/sentences.ts';
+import { formatExperimentDuration, formatExperimentTime } from './report-text.ts';
+
+/** A shorter pause in an application's output is not worth a finding, like a shorter gap in the writes. */
+const minSilenceMs = 1000;
+
+/** A row of the timeline that puts an application's lines between the events of its experiment. */
+export interface ApplicationTimelineRow {
+  readonly ms: number;
+  /** `fault`: a fault or an action. `cluster`: what Quorate's own clients saw. `omitted` stands for several lines. */
+  readonly source: 'fault' | 'cluster' | 'application' | 'omitted' | ApplicationLine['stream'];
+  readonly text: string;
+}
+
+type ExperimentFacts = Pick<ExperimentView, 'faults' | 'gaps' | 'duration' | 'verdict'>;
+
+/** Returns an application's longest pause in its output, if it has printed anything and the pause is notable. */
+export function findNotableSilence({
+  longestSilence,
+  lineCount,
+}: ApplicationReport): ApplicationReport['longestSilence'] {
+  const isNotable = longestSilence !== null && lineCount > 0 && longestSilence.to - longestSilence.from > minSilenceMs;
+  return isNotable ? longestSilence : null;
+}
+
+/** Lists what an experiment has shown about its application, apart from its outcome, a sentence for each. */
+export function listApplicationFindings(view: ExperimentFacts, application: ApplicationReport): readonly string[] {
+  const { name, outcome, endedAt, lineCount, lines } = application;
+  const hasOwnVerdict = outcome === 'passed' || outcome === 'failed';
+  const hasLeftEarly = hasOwnVerdict && endedAt !== null && endedAt < view.duration;
+  return [
+    ...describeSilence(view, application),
+    ...(hasLeftEarly ? [`${name} exited at ${formatExperimentTime(endedAt)}, before the schedule had ended.`] : []),
+    ...(outcome === 'hung'
+      ? [`The standard input of ${name} was closed when the faults had ended, which asks it to exit.`]
+      : []),
+    ...(lines.length < lineCount ? [`Of its ${lineCount} lines, ${lines.length} are stored.`] : []),
+  ];
+}
+
+/** Compares the application's longest silence with the time in which Quorate's own clients could not write. */
+function describeSilence({ gaps, duration }: ExperimentFacts, application: ApplicationReport): readonly string[] {
+  const silence = findNotableSilence(application);
+  if (silence === null) return [];
+  const { from, to } = silence;
+  const sentence = `${application.name} printed nothing for ${formatExperimentDuration(to - from)}, from ${formatExperimentTime(from)}.`;
+  // Quorate's clients only write until the end of the schedule.
+  const comparedUntil = Math.min(to, duration);
+  if (comparedUntil - from <= minSilenceMs) return [sentence];
+  const lastGap = gaps.findLast((gap) => gap.from < comparedUntil && gap.to > from);
+  if (lastGap === undefined) return [`${sentence} Quorate's own clients kept writing meanwhile.`];
+  if (lastGap.to >= comparedUntil) return [`${sentence} Quorate's own clients could not write either.`];
+  const lead = formatExperimentDuration(to - lastGap.to);
+  return [
+    `${sentence} Quorate's own clients wrote again at ${formatExperimentTime(lastGap.to)}, ${lead} before that silence ended.`,
+  ];
+}
+
+/**
+ * Merges an application's lines with the faults and with the gaps in the writes of Quorate's own clients.
+ * @param contextLines how many lines to keep on each side of every event and pause. Default: all
+ */
+export function buildApplicationTimeline(
+  view: ExperimentFacts,
+  application: ApplicationReport,
+  contextLines = Infinity,
+): readonly ApplicationTimelineRow[] {
+  const events = listEvents(view, application);
+  const { lines } = application;
+  const silence = findNotableSilence(application);
+  const firstErrorAt = lines.find(({ stream }) => stream === 'stderr')?.ms;
+  const anchors = [...events.map(({ ms }) => ms), silence?.to, firstErrorAt].flatMap((ms) =>
+    ms === undefined ? [] : [lines.filter((line) => line.ms < ms).length],
+  );
+  const isShown = (index: number) =>
+    // The end of the output usually has the application's verdict.
+    index >= lines.length - 3 * contextLines ||
+    anchors.some((anchor) => index >= anchor - contextLines && index < anchor + contextLines);
+  const lineRows: ApplicationTimelineRow[] = [];
+  let omitted = { count: 0, ms: 0 };
+  for (const [index, { ms, stream, text, omittedBefore = 0 }] of lines.entries()) {
+    const count = omitted.count + omittedBefore + (isShown(index) ? 0 : 1);
+    omitted = { count, ms: omitted.count === 0 ? ms : omitted.ms };
+    if (!isShown(index)) continue;
+    if (count > 0)
+      lineRows.push({ ms: omitted.ms, source: 'omitted', text: `${count} more ${plural(count, 'line', 'lines')}` });
+    lineRows.push({ ms, source: stream, text });
+    omitted = { count: 0, ms };
+  }
+  const [start, ...laterEvents] = events;
+  return [...(start === undefined ? [] : [start]), ...lineRows, ...laterEvents].toSorted((a, b) => a.ms - b.ms);
+}
+
+/** Lists the events, beginning with the start of the application. */
+function listEvents(
+  { faults, gaps, duration }: ExperimentFacts,
+  application: ApplicationReport,
+): readonly ApplicationTimelineRow[] {
+  const { name, startedAt, endedAt, summary } = application;
+  const rowAt = (ms: number | null, source: ApplicationTimelineRow['source'], text: string) =>
+    ms === null ? [] : [{ ms, source, text }];
+  return [
+    ...rowAt(startedAt, 'application', `${name} has started`),
+    ...faults.flatMap(({ kind, title, from, to }) => [
+      ...rowAt(from, 'fault', title),
+      ...rowAt(kind === 'action' ? null : to, 'fault', `Ended: ${title}`),
+    ]),
+    ...gaps.flatMap(({ from, to }) => [
+      ...rowAt(from, 'cluster', "Quorate's clients cannot write"),
+      ...rowAt(to < duration ? to : null, 'cluster', "Quorate's clients write again"),
+    ]),
+    ...rowAt(endedAt, 'application', summary ?? ''),
+  ];
+}
+
+/** Names the source of a row of the timeline, in a column of its own. */
+export const formatTimelineSource = ({ source }: ApplicationTimelineRow, name: string): string =>
+  ({ fault: 'fault', cluster: 'cluster', application: '', omitted: '', stdout: name, stderr: `${name} (stderr)` })[
+    source
+  ];

@@ -1,0 +1,72 @@
+import * as v from 'valibot';
+
+const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+const text = (maxLength: number) => v.pipe(v.string(), v.maxLength(maxLength));
+
+/** How long an application has to get ready, and to exit after the faults, in seconds. */
+export const applicationTimeoutSeconds = { default: 60, min: 1, max: 86_400 } as const;
+
+/** The request to run the user's application in a client node. */
+export const applicationRequest = v.strictObject({
+  image: text(1000),
+  /** Empty for the image's own command. */
+  command: list(v.string()),
+  name: v.exactOptional(text(200)),
+  zone: v.exactOptional(text(200)),
+  /** Each as `FOLDER[:PATH][:ro]`. */
+  mounts: v.exactOptional(list(text(8192))),
+  /** Each as `NAME=VALUE`. */
+  variables: v.exactOptional(list(v.string())),
+  /** The text or regular expression of the line by which it says that it is ready. Without it, it is ready at once. */
+  ready: v.exactOptional(text(1000)),
+  timeoutSeconds: v.exactOptional(
+    v.pipe(v.number(), v.minValue(applicationTimeoutSeconds.min), v.maxValue(applicationTimeoutSeconds.max)),
+  ),
+});
+export type ApplicationRequest = v.InferOutput<typeof applicationRequest>;
+
+/**
+ * How an application has ended.
+ * - `passed`, `failed`: it has exited by itself, with 0 or with another code.
+ * - `hung`: it was still running at its time limit.
+ * - `not-ready`: it never said that it is ready.
+ * - `ended-early`: it exited before the first fault of an experiment.
+ * - `interrupted`: it was removed before it had a verdict, e.g. after Ctrl-C.
+ */
+export const applicationOutcomes = ['passed', 'failed', 'hung', 'not-ready', 'ended-early', 'interrupted'] as const;
+export type ApplicationOutcome = (typeof applicationOutcomes)[number];
+
+const outputLine = v.object({
+  ms: v.number(),
+  stream: v.picklist(['stdout', 'stderr']),
+  text: v.string(),
+  /** The number of lines before this one that were not stored. Missing if all were. */
+  omittedBefore: v.exactOptional(v.number()),
+});
+export type ApplicationLine = v.InferOutput<typeof outputLine>;
+
+/**
+ * What an application has done. Times are milliseconds on the time axis of its experiment, and negative before the
+ * schedule. Without an experiment, they count from its start. Secrets are masked in all texts.
+ */
+export const applicationReport = v.object({
+  name: v.string(),
+  image: v.string(),
+  /** As a line for a shell. Empty for the image's own command. */
+  command: v.string(),
+  /** Null while it runs. */
+  outcome: v.nullable(v.picklist(applicationOutcomes)),
+  /** The outcome in a sentence. Null while it runs. */
+  summary: v.nullable(v.string()),
+  /** Null unless it has exited by itself. */
+  exitCode: v.nullable(v.number()),
+  startedAt: v.number(),
+  readyAt: v.nullable(v.number()),
+  endedAt: v.nullable(v.number()),
+  /** The longest period without output since it was ready. Null before that. */
+  longestSilence: v.nullable(v.object({ from: v.number(), to: v.number() })),
+  /** The number of lines that it has printed, including those that were not stored. */
+  lineCount: v.number(),
+  lines: list(outputLine),
+});
+export type ApplicationReport = v.InferOutput<typeof applicationReport>;
