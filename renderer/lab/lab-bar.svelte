@@ -40,8 +40,8 @@
 
 <!-- The top bar belongs to the app, so this content is rendered into it through portals. -->
 {#if lab.liveView !== null}
-  {@const { recipeTitle, nodes, place } = lab.liveView}
-  {@const chipText = pageWords.topBar.labSummary(recipeTitle, nodes.length, place)}
+  {@const { recipeTitle, nodes, place, clients } = lab.liveView}
+  {@const chipText = pageWords.topBar.labSummary(recipeTitle, nodes.length, place, clients?.length)}
   <Portal to="#screen-name">
     <span class="name">
       <Menu items={labMenuItems} label={words.more(lab.name)} align="start">

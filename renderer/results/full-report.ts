@@ -43,6 +43,8 @@ export function describeReportLead(result: ResultEntry, report: FullResultReport
     const isReportMissing = result.kind === 'experiment' || report.steps === undefined;
     return isReportMissing ? words.onlyFiguresRemain : '';
   }
+  const applicationSummary = experiment.application?.summary;
+  if (applicationSummary != null) return words.experiment.application.lead(applicationSummary);
   const firstFinding = experiment.verdict === 'unknown' ? [] : listExperimentFindings(experiment).slice(0, 1);
   const verdictWithoutFullStop = describeExperimentVerdict(experiment)?.replace(/\.$/, '') ?? '';
   return [`${verdictWithoutFullStop}.`, ...firstFinding].join(' ');

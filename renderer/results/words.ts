@@ -1,3 +1,4 @@
+import type { ApplicationOutcome } from '../../shared/model/application.ts';
 import type { DrillFault } from '../../shared/model/drill.ts';
 import type { WriteEffect } from '../../shared/model/incident.ts';
 import type { ResultKind, RunEarlyEnd } from '../../shared/model/result.ts';
@@ -137,6 +138,21 @@ export const resultWords = {
     clients: 'Each client, with its last error',
     faults: 'Faults',
     lastError: (node: string, why: string) => `Last error on ${node}: ${why}`,
+    application: {
+      outcomes: {
+        passed: 'passed',
+        failed: 'failed',
+        hung: 'hung',
+        'not-ready': 'never got ready',
+        'ended-early': 'exited before the first fault',
+        interrupted: 'has no verdict',
+      } satisfies Record<ApplicationOutcome, string>,
+      lead: (summary: string) => `${summary}. The figures are those of Quorate's own clients.`,
+      timeline: "Your application's output",
+      showAllLines: 'Show all stored lines',
+      showFewerLines: 'Show only the lines around the events',
+      ownClients: (verdict: string) => `Quorate's own clients: ${verdict}.`,
+    },
     comparison: 'Two experiments compared',
     sameAxis: 'Both plots have the same time axis.',
     notKnown: 'unknown',

@@ -5,6 +5,12 @@ import { formatExperimentDuration, formatExperimentTime } from './report-text.ts
 
 /** A shorter pause in an application's output is not worth a finding, like a shorter gap in the writes. */
 const minSilenceMs = 1000;
+/**
+ * A shorter gap in the writes of Quorate's clients can be one slow write, such as one that tries a lost server first.
+ */
+const minOutageMs = 2000;
+
+const listOutages = (gaps: ExperimentView['gaps']) => gaps.filter(({ from, to }) => to - from > minOutageMs);
 
 /** A row of the timeline that puts an application's lines between the events of its experiment. */
 export interface ApplicationTimelineRow {
@@ -49,7 +55,7 @@ function describeSilence({ gaps, duration }: ExperimentFacts, application: Appli
   // Quorate's clients only write until the end of the schedule.
   const comparedUntil = Math.min(to, duration);
   if (comparedUntil - from <= minSilenceMs) return [sentence];
-  const lastGap = gaps.findLast((gap) => gap.from < comparedUntil && gap.to > from);
+  const lastGap = listOutages(gaps).findLast((gap) => gap.from < comparedUntil && gap.to > from);
   if (lastGap === undefined) return [`${sentence} Quorate's own clients kept writing meanwhile.`];
   if (lastGap.to >= comparedUntil) return [`${sentence} Quorate's own clients could not write either.`];
   const lead = formatExperimentDuration(to - lastGap.to);
@@ -107,7 +113,7 @@ function listEvents(
       ...rowAt(from, 'fault', title),
       ...rowAt(kind === 'action' ? null : to, 'fault', `Ended: ${title}`),
     ]),
-    ...gaps.flatMap(({ from, to }) => [
+    ...listOutages(gaps).flatMap(({ from, to }) => [
       ...rowAt(from, 'cluster', "Quorate's clients cannot write"),
       ...rowAt(to < duration ? to : null, 'cluster', "Quorate's clients write again"),
     ]),
@@ -115,8 +121,14 @@ function listEvents(
   ];
 }
 
-/** Names the source of a row of the timeline, in a column of its own. */
-export const formatTimelineSource = ({ source }: ApplicationTimelineRow, name: string): string =>
-  ({ fault: 'fault', cluster: 'cluster', application: '', omitted: '', stdout: name, stderr: `${name} (stderr)` })[
-    source
-  ];
+/** Builds the table of {@link buildApplicationTimeline}. Its first row has the headings. */
+export function buildApplicationTable(
+  ...[view, application, contextLines]: Parameters<typeof buildApplicationTimeline>
+): readonly (readonly string[])[] {
+  const { name } = application;
+  const sourceNames = { fault: 'fault', cluster: 'cluster', application: '', stdout: name, stderr: `${name} (stderr)` };
+  const rows = buildApplicationTimeline(view, application, contextLines).map(({ ms, source, text }) =>
+    source === 'omitted' ? ['', '', `(${text})`] : [formatExperimentTime(ms), sourceNames[source], text],
+  );
+  return [['Time', 'From', 'What'], ...rows];
+}

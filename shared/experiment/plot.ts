@@ -1,4 +1,7 @@
+import type { ApplicationLine, ApplicationReport } from '../model/application.ts';
 import type { ExperimentView, FaultSpan, WritePoint } from '../model/experiment.ts';
+import { findNotableSilence } from './application-text.ts';
+import { formatExperimentDuration } from './report-text.ts';
 
 /** The sizes of the plot's parts. A lane is the horizontal band with one client's writes, each drawn as a dot. */
 const sizesPx = {
@@ -10,6 +13,8 @@ const sizesPx = {
   dotArea: 76,
   /** The row with a lane's stale reads. */
   stale: 10,
+  /** The row with the lines of the user's application. */
+  output: 22,
   /** The space between lanes. */
   gap: 10,
   /** The row with a fault's title. */
@@ -45,6 +50,23 @@ export interface PlotLane {
   readonly stale: readonly { readonly x: number; readonly y: number; readonly height: number; readonly age: number }[];
 }
 
+/** The output of the user's application, with a mark for each line. */
+export interface ApplicationLane {
+  readonly title: string;
+  readonly titleY: number;
+  readonly top: number;
+  readonly bottom: number;
+  /** Each mark extends from `y` downwards. Those of stderr are in the lower half. */
+  readonly marks: readonly {
+    readonly x: number;
+    readonly y: number;
+    readonly height: number;
+    readonly stream: ApplicationLine['stream'];
+  }[];
+  /** Its longest pause, if that is notable. The label is empty if it would not fit. */
+  readonly silence: (HorizontalSpan & { readonly label: string }) | null;
+}
+
 /**
  * The geometry of an experiment's plot: write latencies over time, with a lane for each client and the faults shaded
  * behind them. The app and the HTML report both draw this.
@@ -57,6 +79,8 @@ export interface ExperimentPlot {
   readonly right: number;
   readonly top: number;
   readonly bottom: number;
+  /** Above the other lanes. Null without an application. */
+  readonly application: ApplicationLane | null;
   readonly lanes: readonly PlotLane[];
   /** Each fault is shaded from `y`, the top of the row with its title, down to the plot's `bottom`. */
   readonly faults: readonly (HorizontalSpan &
@@ -75,7 +99,10 @@ export interface ExperimentPlot {
   readonly ticks: readonly { readonly x: number; readonly y: number; readonly label: string }[];
 }
 
-type PlottedExperiment = Pick<ExperimentView, 'duration' | 'clients' | 'points' | 'stale' | 'faults' | 'gaps'>;
+type PlottedExperiment = Pick<
+  ExperimentView,
+  'duration' | 'clients' | 'points' | 'stale' | 'faults' | 'gaps' | 'application'
+>;
 
 /**
  * Lays out the plot of an experiment.
@@ -84,14 +111,16 @@ type PlottedExperiment = Pick<ExperimentView, 'duration' | 'clients' | 'points' 
  */
 export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs = 1000): ExperimentPlot {
   const [left, right] = [sizesPx.left, width - sizesPx.right];
-  const endMs = Math.max(view.duration, minDurationMs);
+  const endMs = Math.max(getPlottedDurationMs(view), minDurationMs);
   const toX = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
   // From top to bottom: the rows with the titles of the faults, the lanes, and the time axis.
   const { faults, titleRowCount } = layOutFaults(view, width, toX);
   const top = titleRowCount * sizesPx.fault;
   const laneHeight = sizesPx.head + sizesPx.dotArea + sizesPx.stale + sizesPx.gap;
-  const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * laneHeight, toX));
-  const bottom = top + lanes.length * laneHeight;
+  const application = view.application === undefined ? null : layOutApplication(view.application, top, toX);
+  const lanesTop = application === null ? top : application.bottom + sizesPx.gap;
+  const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, lanesTop + index * laneHeight, toX));
+  const bottom = lanesTop + lanes.length * laneHeight;
   const minTickSpacingPx = 64;
   const tickIntervalMs = chooseTickIntervalMs(endMs, (right - left) / minTickSpacingPx);
   const ticks = Array.from({ length: Math.floor(endMs / tickIntervalMs) + 1 }, (_, index) => ({
@@ -100,7 +129,56 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     label: `${(index * tickIntervalMs) / 1000} s`,
   }));
   const gaps = view.gaps.map(({ from, to }) => toSpan(from, to, toX));
-  return { width, height: bottom + sizesPx.timeAxis, left, right, top, bottom, lanes, faults, gaps, ticks };
+  return {
+    width,
+    height: bottom + sizesPx.timeAxis,
+    left,
+    right,
+    top,
+    bottom,
+    application,
+    lanes,
+    faults,
+    gaps,
+    ticks,
+  };
+}
+
+/** Returns how long the time axis must be. An application runs on after the test clients have stopped. */
+export function getPlottedDurationMs({
+  duration,
+  application,
+}: Pick<ExperimentView, 'duration' | 'application'>): number {
+  return Math.max(
+    duration,
+    application?.endedAt ?? application?.longestSilence?.to ?? 0,
+    application?.lines.at(-1)?.ms ?? 0,
+  );
+}
+
+function layOutApplication(
+  application: ApplicationReport,
+  laneTopY: number,
+  toX: (ms: number) => number,
+): ApplicationLane {
+  const top = laneTopY + sizesPx.head;
+  const height = sizesPx.output / 2;
+  const silence = findNotableSilence(application);
+  const span = silence && toSpan(silence.from, silence.to, toX);
+  const label = silence === null ? '' : `no output for ${formatExperimentDuration(silence.to - silence.from)}`;
+  return {
+    title: `${application.name}, your application`,
+    titleY: top - 6,
+    top,
+    bottom: top + sizesPx.output,
+    marks: application.lines.map(({ ms, stream }) => ({
+      x: toX(ms),
+      y: stream === 'stdout' ? top : top + height,
+      height,
+      stream,
+    })),
+    silence: span && { ...span, label: label.length * characterWidthPx < span.width ? label : '' },
+  };
 }
 
 /** Lays out the faults. Each title goes into the first row in which it overlaps no other, or else into a new row. */

@@ -1,5 +1,6 @@
 import type { ExperimentView } from '../model/experiment.ts';
-import { layOutPlot, type ExperimentPlot, type PlotLane } from './plot.ts';
+import { buildApplicationTable, listApplicationFindings } from './application-text.ts';
+import { layOutPlot, type ApplicationLane, type ExperimentPlot, type PlotLane } from './plot.ts';
 import {
   buildClientTable,
   buildFaultTable,
@@ -30,7 +31,10 @@ text.name { fill: var(--text); } text.lane { fill: var(--text); font-weight: 600
 rect.fault { fill: var(--warn); opacity: 0.07; } rect.action { fill: var(--action); opacity: 0.09; }
 svg .acknowledged { fill: var(--good); } svg .refused { fill: var(--quiet); opacity: 0.5; }
 svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { stroke: var(--bad); stroke-width: 1.4; }
-svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
+svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }
+svg .stdout { fill: var(--action); } svg .stderr { fill: var(--bad); } svg .silence { fill: var(--quiet); opacity: 0.16; }
+.timeline td, .timeline th { text-align: left; vertical-align: top; } .timeline td { white-space: pre-wrap; }
+.timeline tr > :not(:last-child) { white-space: nowrap; }`;
 
 /**
  * Renders an experiment's report as a self-contained HTML page without scripts: the result, the findings, a plot, and
@@ -74,12 +78,12 @@ export function renderExperimentReport(view: ExperimentView): string {
 <h1>${escapeHtml(title)}</h1>
 <p class="about">${escapeHtml(subtitleParts.join(' · '))}</p>
 <p class="about">${escapeHtml(description)}</p>
-<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeExperimentVerdict(view) ?? 'The writes were not checked')}</p>
+${renderApplicationVerdict(view)}<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeExperimentVerdict(view) ?? 'The writes were not checked')}</p>
 <ul>${[...listExperimentFindings(view), ...cleanupProblems].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
 <h2>Latency of each write</h2>
 ${renderPlot(layOutPlot(view, plotWidthPx))}
 ${renderLegend()}
-<h2>Clients</h2>
+${renderApplicationTimeline(view)}<h2>Clients</h2>
 ${renderTable(buildClientTable(view))}
 <h2>Faults</h2>
 ${renderTable(buildFaultTable(view))}
@@ -89,6 +93,23 @@ ${renderTable(buildFaultTable(view))}
 }
 
 const escapeHtml = (raw: string) => raw.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+
+function renderApplicationVerdict(view: ExperimentView): string {
+  const { application } = view;
+  if (application === undefined) return '';
+  const findings = listApplicationFindings(view, application).map((finding) => `<li>${escapeHtml(finding)}</li>`);
+  return `<p class="verdict ${application.outcome === 'passed' ? 'kept' : 'lost'}">${escapeHtml(application.summary ?? '')}</p>
+<p class="about">${escapeHtml(`${application.image} ${application.command}`)}</p>
+<ul>${findings.join('')}</ul>
+`;
+}
+
+function renderApplicationTimeline(view: ExperimentView): string {
+  const { application } = view;
+  if (application === undefined) return '';
+  const table = renderTable(buildApplicationTable(view, application));
+  return `<h2>The application's output between the faults</h2>\n<div class="timeline">${table}</div>\n`;
+}
 
 function renderTable([headings = [], ...rows]: readonly (readonly string[])[]): string {
   const renderRow = (cells: readonly string[], tag: string) =>
@@ -109,12 +130,31 @@ function renderPlot(plot: ExperimentPlot): string {
       ),
     ),
     ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${escapeHtml(title)}</text>`),
+    ...(plot.application === null ? [] : renderApplicationLane(plot, plot.application)),
     ...plot.lanes.flatMap((lane) => renderLane(plot, lane)),
     ...plot.gaps.map(({ x, width }) => renderBox('gap', x, bottom, width, 4)),
     ...plot.ticks.map(({ x, y, label }) => `<text x="${x}" y="${y}" text-anchor="middle">${label}</text>`),
   ];
   const ariaLabel = 'The latency of each write over time, for each client';
   return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${ariaLabel}">\n${elements.join('\n')}\n</svg>`;
+}
+
+function renderApplicationLane(
+  { left }: ExperimentPlot,
+  { title, titleY, top, bottom, marks, silence }: ApplicationLane,
+): readonly string[] {
+  return [
+    `<text class="lane" x="${left}" y="${titleY}">${escapeHtml(title)}</text>`,
+    `<text x="${left - 6}" y="${top + 9}" text-anchor="end">stdout</text>`,
+    `<text x="${left - 6}" y="${bottom}" text-anchor="end">stderr</text>`,
+    ...(silence === null
+      ? []
+      : [
+          renderBox('silence', silence.x, top, silence.width, bottom - top),
+          `<text class="name" x="${silence.x + silence.width / 2}" y="${top + 15}" text-anchor="middle">${silence.label}</text>`,
+        ]),
+    marks.map(({ x, y, height, stream }) => renderBox(stream, x - 0.5, y, 1.5, height)).join(''),
+  ];
 }
 
 function renderLane(

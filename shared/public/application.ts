@@ -4,19 +4,32 @@ import type { LabLink } from './link.ts';
 export interface ClientNode {
   /** E.g. `app`. */
   readonly name: string;
+  /** The image of the application. */
   readonly image: string;
   /** As for a node. */
   readonly state: 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
   /** Missing if it is in no zone. */
   readonly zone?: string;
   /** Its address in each network. */
-  readonly addresses: readonly { readonly network: string; readonly address: string; readonly connected: boolean }[];
+  readonly addresses: readonly {
+    /** The name of the network. */
+    readonly network: string;
+    /** An IPv4 address. */
+    readonly address: string;
+    /** False if it was disconnected from the network. */
+    readonly connected: boolean;
+  }[];
   /** The proxy that runs beside the application. Missing if it has none. */
   readonly proxy?: string;
   /** The faults of its links, which are not among those of `networks`. */
   readonly links: readonly LabLink[];
   /** The established TCP connections that each node has with it. Missing if they were not counted. */
-  readonly connections?: readonly { readonly node: string; readonly count: number }[];
+  readonly connections?: readonly {
+    /** The name of the node. */
+    readonly node: string;
+    /** The number of connections. */
+    readonly count: number;
+  }[];
 }
 
 /**

@@ -1,11 +1,7 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import {
-  buildApplicationTimeline,
-  formatTimelineSource,
-  listApplicationFindings,
-} from '../../../shared/experiment/application-text.ts';
+import { buildApplicationTable, listApplicationFindings } from '../../../shared/experiment/application-text.ts';
 import type { ApplicationReport } from '../../../shared/model/application.ts';
 import { renderExperimentReport } from '../../../shared/experiment/report-html.ts';
 import {
@@ -13,7 +9,6 @@ import {
   buildFaultTable,
   listExperimentFindings,
   formatExperimentDuration,
-  formatExperimentTime,
   describeExperimentVerdict,
 } from '../../../shared/experiment/report-text.ts';
 import { toStoredExperiment, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
@@ -110,18 +105,8 @@ export function formatExperimentReport(view: ExperimentView): readonly string[] 
 const contextLines = 2;
 
 function formatApplicationReport(view: ExperimentView, application: ApplicationReport): readonly string[] {
-  const rows = buildApplicationTimeline(view, application, contextLines).map((row) =>
-    row.source === 'omitted'
-      ? ['', '', `(${row.text})`]
-      : [formatExperimentTime(row.ms), formatTimelineSource(row, application.name), row.text],
-  );
-  return [
-    '',
-    ...formatTable([['TIME', 'FROM', 'WHAT'], ...rows]),
-    '',
-    ...listApplicationFindings(view, application),
-    `${application.summary}.`,
-  ];
+  const table = formatWithUpperCaseHeadings(buildApplicationTable(view, application, contextLines));
+  return ['', ...table, '', ...listApplicationFindings(view, application), `${application.summary}.`];
 }
 
 /** Formats a table that compares experiments, with a row for each. */

@@ -27,6 +27,7 @@ export function addRunVerb(program: Command, runner: CommandRunner): void {
     .addOption(repeatableOption('--env <name=value>', 'set a variable; a name alone passes on its value here'))
     .option('--zone <zone>', 'put it into this zone of the lab')
     .option('--during <experiment>', 'run this built-in experiment or file meanwhile')
+    .option('--seed <number>', 'instead of --during, choose the faults at random')
     .option('--ready <text>', 'start the faults after a line with this text or regular expression; default: at once')
     .option(
       '--timeout <duration>',

@@ -19,6 +19,7 @@ export interface RunOptions extends ReportOptions, ApprovalOptions {
   /** Each as `NAME=VALUE`, or as `NAME` for the value in this process's environment. */
   readonly env: readonly string[];
   readonly during?: string;
+  readonly seed?: string;
   readonly ready?: string;
   readonly timeout?: string;
   readonly force?: true;
@@ -41,9 +42,9 @@ export async function readRunOptions(
   options: RunOptions,
   isLabTemporary: boolean,
 ): Promise<{ readonly request: ApplicationRequest; readonly source: ExperimentSource | null }> {
-  const { image, name, zone, ready, during, timeout } = options;
+  const { image, name, zone, ready, during, seed, timeout } = options;
   const optionWithoutExperiment = (['ready', 'html', 'force'] as const).find((key) => options[key] !== undefined);
-  if (during === undefined && optionWithoutExperiment !== undefined)
+  if (during === undefined && seed === undefined && optionWithoutExperiment !== undefined)
     throw new LabError('input/invalid', `--${optionWithoutExperiment} needs --during.`, {
       field: optionWithoutExperiment,
       fix: '`quorate experiment` lists the built-in experiments.',
@@ -62,7 +63,7 @@ export async function readRunOptions(
     ...(ready !== undefined && { ready }),
     ...(timeout !== undefined && { timeoutSeconds: parseOptionAmount('timeout', timeout, timeoutRange) }),
   };
-  const source = await resolveExperimentSource(during, /* seed */ undefined);
+  const source = await resolveExperimentSource(during, seed);
   if (source !== null) await checkExperiment(cli, source);
   return { request, source };
 }

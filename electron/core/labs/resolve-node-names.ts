@@ -27,7 +27,7 @@ export async function resolveLabNodeNames(
   const clients = listNamedClients(resources);
   const namedClient = clients.find(({ name }) => args.includes(name));
   if (namedClient !== undefined && !acceptsClients)
-    throw new LabError('input/invalid', `${namedClient.name} is a client node, which ends with its \`quorate run\`.`, {
+    throw new LabError('input/invalid', `${namedClient.name} is a client node, which only ends with its application.`, {
       field: 'node',
       fix: 'Only `partition`, `link`, `capture` and `logs` can name it.',
     });

@@ -34,7 +34,7 @@ export async function readClientAccess(
   if (source === undefined)
     throw new LabError('input/invalid', `No node of ${request.name} is running.`, {
       field: 'lab',
-      fix: `\`quorate start ${request.name}\``,
+      fix: 'Start the lab first.',
     });
   const networkRole = recipe.networks(request)[0]?.role ?? '';
   const members = memberNodes.map((node) => ({ node: node.node, address: findNodeAddress(node, networkRole) ?? '' }));

@@ -8,6 +8,12 @@ import { writeStored, positionsSchema, readStored } from '../stored.ts';
 import { arrangeNodes } from './arrange/arrange.ts';
 import { sideMargin } from './arrange/columns.ts';
 import type { LayoutRequest } from './arrange/request.ts';
+import {
+  listClientAnchors,
+  placeClientNodes,
+  type ClientAnchor,
+  type PlacedClientNode,
+} from './client/client-nodes.ts';
 import { getBoardHeights } from './entities.ts';
 import { routeLinks, type LinkRoute, type LinkToRoute } from './faults/routes.ts';
 import { selectDrawnLinks } from './faults/tags.ts';
@@ -66,6 +72,8 @@ export class CanvasState {
   /** The lines of faulty links. Empty in a layout of cells, which leaves no room for them. */
   readonly faultLines: readonly LinkRoute<FaultyLink>[];
   readonly tunnelLines: readonly LinkRoute<TunnelView & LinkToRoute>[];
+  /** The client nodes for which there is room. */
+  readonly clientNodes: readonly PlacedClientNode[];
   /** Everything above, which the clients of Keep writing must avoid. */
   readonly occupied: OccupiedAreas;
 
@@ -114,7 +122,12 @@ export class CanvasState {
     this.tunnelLines = $derived(routeLinks(this.#listDrawnTunnels(), this, withFaults));
     // The search for a client's place is the costliest step, so it only runs if something has moved.
     const occupiedJson = $derived(JSON.stringify(occupyLines(withFaults, this.tunnelLines)));
-    this.occupied = $derived(JSON.parse(occupiedJson) as OccupiedAreas);
+    const anchorsJson = $derived(JSON.stringify(lab.view === null ? [] : listClientAnchors(lab.view)));
+    const withClients = $derived(
+      placeClientNodes(JSON.parse(anchorsJson) as ClientAnchor[], this, JSON.parse(occupiedJson) as OccupiedAreas),
+    );
+    this.clientNodes = $derived(withClients.clients);
+    this.occupied = $derived(withClients.occupied);
   }
 
   #buildLayoutRequest(): LayoutRequest {

@@ -9,6 +9,7 @@
   import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
   import { gridStep } from './layout.ts';
   import Client from './client/client.svelte';
+  import ClientNodes from './client/client-nodes.svelte';
   import Controls from './controls.svelte';
   import DatabaseBar from './database-bar.svelte';
   import Entities from './entities.svelte';
@@ -276,6 +277,7 @@
       <FaultLabels />
       <LatencyLabels />
       <ArrowLabels />
+      <ClientNodes />
       {#if logicalLayerView !== null && shouldDrawEntities(logicalLayerView, lab.recipe)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>

@@ -1,6 +1,8 @@
 <script lang="ts">
   import { capitaliseFirstLetter } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import { getCanvas } from './canvas-state.svelte.ts';
+  import ClientNode from './client/client-node.svelte';
   import { hasLogicalNetwork } from './logical/logical.ts';
   import LogicalSummary from './logical/summary.svelte';
   import { listBusNetworks } from './wires.ts';
@@ -8,6 +10,11 @@
 
   // The lab's networks and tunnels in words, beside the controls of the canvas. Their layers draw them.
   const lab = getLab();
+  const canvas = getCanvas();
+  /** The client nodes for which there is no room among the nodes. */
+  const unplacedClients = $derived(
+    (lab.view?.clients ?? []).filter(({ name }) => !canvas.clientNodes.some((placed) => placed.name === name)),
+  );
   const tunnels = $derived(lab.view?.tunnels ?? []);
   const tunnelSummary = $derived.by(() => {
     const [first] = tunnels;
@@ -22,6 +29,7 @@
   );
 </script>
 
+{#each unplacedClients as client (client.name)}<div class="client"><ClientNode {client} isCompact /></div>{/each}
 <div class="footnote dim t12">
   <p class="cut" title={[...networks, ...tunnelSummary].join(' · ')}>
     {#each [...networks, ...tunnelSummary] as text, index (index)}<span>{text}</span>{/each}
@@ -30,6 +38,11 @@
 </div>
 
 <style>
+  .client {
+    flex: 0 1 96px;
+    min-width: 48px;
+    height: 28px;
+  }
   .footnote {
     container: footnote / inline-size;
     display: flex;

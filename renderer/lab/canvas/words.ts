@@ -34,6 +34,31 @@ export const canvasWords = {
     failing: 'writes fail',
     waiting: 'waiting',
   },
+  clientNode: {
+    label: (name: string, status: string) => `Client ${name}, ${status}`,
+    states: {
+      created: 'starting',
+      running: 'running',
+      paused: 'paused',
+      stopped: 'has exited',
+      gone: 'removed',
+      unreachable: 'state unknown',
+    },
+    cutOff: 'cut off from all nodes',
+    cutOffFrom: (node: string) => `cut off from ${node}`,
+    connectedTo: (nodes: readonly string[]) =>
+      `connected to ${nodes.length === 1 ? nodes.join() : `${nodes.length} nodes`}`,
+    noConnection: 'no connection',
+    runsImage: (image: string, address: string) => `Your application from the image ${image}, at ${address}`,
+    hasProxy: (proxy: string) => `It has its own ${proxy}`,
+    connectionCount: (count: number, node: string) => `${node} has ${formatCountWithNoun(count, 'connection')} with it`,
+    isCutFrom: (nodes: string) => `It is cut off from ${nodes}`,
+    hasFaultyLinks: (nodes: string) => `Its traffic with ${nodes} is delayed, limited or partly lost`,
+    showOutput: 'Show its output',
+    capture: 'Capture its packets…',
+    cutFrom: 'Cut off from',
+    allNodes: 'All nodes',
+  },
   tunnels: {
     summary: (type: string, upCount: number, total: number) =>
       `${type}: ${upCount.toLocaleString('en')} of ${formatCountWithNoun(total, 'tunnel')} up`,

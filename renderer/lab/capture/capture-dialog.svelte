@@ -27,7 +27,9 @@
   const lab = getLab();
   const captures = getCapture();
   const id = $props.id();
-  const allNodeNames = $derived((lab.liveView?.nodes ?? []).map(({ name }) => name));
+  const allNodeNames = $derived(
+    [...(lab.liveView?.nodes ?? []), ...(lab.liveView?.clients ?? [])].map(({ name }) => name),
+  );
   const initial = untrack(() => ({ ...preset, nodes: preset.nodes.length > 0 ? preset.nodes : allNodeNames }));
 
   let selectedNodes = $state([...initial.nodes]);

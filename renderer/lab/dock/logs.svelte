@@ -66,7 +66,7 @@
   // The nodes in the filter include removed nodes whose lines remain.
   const nodeChoices = $derived([
     ...new Set([
-      ...(lab.liveView?.nodes ?? []).map(({ name }) => name),
+      ...[...(lab.liveView?.nodes ?? []), ...(lab.liveView?.clients ?? [])].map(({ name }) => name),
       ...(loadedLogs?.lines ?? []).map((line) => line.node),
     ]),
   ]);

@@ -1,10 +1,13 @@
 <script lang="ts">
+  import { getPlottedDurationMs } from '../../../shared/experiment/plot.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import type { RunView } from '../../../shared/model/run.ts';
   import Failure from '../../parts/failure.svelte';
   import TrialRunPanel from '../../run/trial-run-panel.svelte';
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import ApplicationFindings from '../../results/experiment/application-findings.svelte';
+  import ApplicationTimeline from '../../results/experiment/application-timeline.svelte';
   import Findings from '../../results/experiment/findings.svelte';
   import Outcome from '../../results/experiment/outcome.svelte';
   import Plot from '../../results/experiment/plot.svelte';
@@ -33,7 +36,9 @@
     return run.error === undefined ? words.cancelled : words.failed;
   });
   const haveWritesBegun = $derived(view.at !== null);
-  const axisDurationMs = $derived(isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : minAxisMs);
+  const axisDurationMs = $derived(
+    isBusy ? (Math.floor(getPlottedDurationMs(view) / axisStepMs) + 1) * axisStepMs : minAxisMs,
+  );
   const writeResults = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
 </script>
 
@@ -54,10 +59,12 @@
         {/each}
       </dl>
     {/if}
+    {#if view.application?.outcome != null}<ApplicationFindings {view} application={view.application} />{/if}
     <Findings experiment={view} />
     {#if haveWritesBegun}
       <Plot {view} minDurationMs={axisDurationMs} />
     {/if}
+    {#if view.application !== undefined}<ApplicationTimeline {view} application={view.application} />{/if}
   </div>
 </TrialRunPanel>
 

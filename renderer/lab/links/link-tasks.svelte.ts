@@ -1,4 +1,5 @@
 import { createContext } from 'svelte';
+import { listDirectionsBetween } from '../../../shared/links/directions.ts';
 import type { Partition } from '../../../shared/model/link.ts';
 import type { NodeGroup } from '../../../shared/model/zones.ts';
 import type { PaletteAction } from '../../lib/actions.svelte.ts';
@@ -53,13 +54,25 @@ export class LinkTasks {
     const { liveView, name } = this.lab;
     const hasActiveRun = liveView?.runId !== null;
     const isExperiment = hasActiveRun && this.shell.findRun(name)?.kind === 'experiment';
-    return liveView !== null && !isExperiment && liveView.networks.some(({ links = [] }) => links.length > 0);
+    if (liveView === null || isExperiment) return false;
+    return [...liveView.networks, ...(liveView.clients ?? [])].some(({ links = [] }) => links.length > 0);
   }
 
   /** Sets or removes the fault of one link. @throws if the backend refuses it */
   setFault(request: LinkFaultRequest): Promise<void> {
     const { client, name: lab } = this.lab;
     return this.#runChange((signal) => client.call('links.set', buildLinkCallInput(lab, request), signal));
+  }
+
+  /** Cuts a client node off from these nodes. This needs no confirmation, because the cluster is not affected. */
+  async cutClient(name: string, nodes: readonly string[]): Promise<void> {
+    const { client, name: lab } = this.lab;
+    const links = listDirectionsBetween([name], nodes, /* oneWay */ false).map((ends) => ({
+      ...ends,
+      delayMs: 0,
+      loss: 100,
+    }));
+    await this.shell.awaitOrShowError(this.#runChange((signal) => client.call('links.set', { lab, links }, signal)));
   }
 
   /** Creates a partition. @throws if the backend refuses it */

@@ -17,6 +17,8 @@
   import { describeExistingOutage, forecastNodeLoss } from '../breaking/forecast.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import ApplicationFields from './application-fields.svelte';
+  import { formatRunArguments, parseApplicationForm } from './application-form.ts';
   import TestFrame from './test-frame.svelte';
   import type { TestPreset, TestState } from './test-state.svelte.ts';
 
@@ -71,16 +73,24 @@
     if (selectedOption !== 'seed') return selectedOption;
     return seed !== null && Number.isInteger(seed) && seed >= 0 && seed <= maxSeed ? { seed } : null;
   });
+  const hasApplication = $derived(tests.applicationForm.isEnabled);
+  const { request: application, errors: applicationErrors } = $derived(parseApplicationForm(tests.applicationForm));
+  /** The preview only needs to know that there is a client node, which the steps may name. */
+  const anyApplication = { image: '', command: [] };
   const preview = trackLatestResponse(() =>
-    source === null ? null : client.call('experiment.preview', { lab, source }),
+    source === null
+      ? null
+      : client.call('experiment.preview', { lab, source, ...(hasApplication && { application: anyApplication }) }),
   );
   const force = $derived(source !== null && forcedSource === source);
   const error = $derived((selectedOption === 'file' ? fileFailure.error : null) ?? preview.error ?? shippedList.error);
   /** The arguments of the equivalent `quorate` command. Null until a preview without validation errors has arrived. */
   const command = $derived.by(() => {
     if (source === null || preview.value?.problems.length !== 0) return null;
-    const sourceArguments = formatSourceArguments(source);
-    return ['experiment', lab, ...sourceArguments, ...(force ? ['--force'] : [])];
+    const experimentArguments = [...formatSourceArguments(source), ...(force ? ['--force'] : [])];
+    if (!hasApplication) return ['experiment', lab, ...experimentArguments];
+    const duringArguments = 'seed' in source ? experimentArguments : ['--during', ...experimentArguments];
+    return application === null ? null : formatRunArguments(lab, application, duringArguments);
   });
 
   const existingOutage = $derived(describeExistingOutage(view));
@@ -109,8 +119,9 @@
   }
 
   async function start(): Promise<void> {
-    if (source !== null)
-      await tests.showRunOnceStarted('experiment', client.call('lab.experiment', { lab, source, force }));
+    if (source === null) return;
+    const input = { lab, source, force, ...(hasApplication && application !== null && { application }) };
+    await tests.showRunOnceStarted('experiment', client.call('lab.experiment', input));
   }
 </script>
 
@@ -148,6 +159,7 @@
       </Choice>
     </div>
   {/snippet}
+  <ApplicationFields bind:form={tests.applicationForm} errors={applicationErrors} />
   {#if preview.value !== null && source !== null}
     {@const { title, description, steps, waits: totalWaitMs, problems, mayErase, firstFault } = preview.value}
     {#if problems.length > 0}

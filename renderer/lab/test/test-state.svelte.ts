@@ -5,6 +5,7 @@ import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
+import type { ApplicationForm } from './application-form.ts';
 import { showTrial } from './show-trial.ts';
 
 const words = labWords.test;
@@ -20,6 +21,8 @@ export interface TestPreset {
   readonly shippedExperimentName?: string;
   /** The seed of an experiment with random faults. */
   readonly seed?: number;
+  /** Set for an experiment with the user's application. The form keeps its last image if this one is empty. */
+  readonly applicationImage?: string;
 }
 
 /**
@@ -31,15 +34,28 @@ export function getPresetForResult(result: ResultEntry): TestPreset {
     return { kind: 'drill', ...(result.figures === null ? {} : { fault: result.figures.fault }) };
   if (result.kind !== 'experiment') return { kind: 'proof' };
   if (result.figures === null) return { kind: 'experiment' };
-  const { name, seed } = result.figures;
+  const { name, seed, application } = result.figures;
   const isRandom = seed != null;
-  return { kind: 'experiment', ...(isRandom ? { seed } : { shippedExperimentName: name }) };
+  return {
+    kind: 'experiment',
+    ...(isRandom ? { seed } : { shippedExperimentName: name }),
+    ...(application && { applicationImage: application.image }),
+  };
 }
 
 /** The state of a lab's Test sheet, the dialog that starts drills, proofs and experiments. */
 export class TestState {
   /** The sheet's current preset, or null while it is closed. */
   sheetPreset = $state.raw<TestPreset | null>(null);
+  /** It outlasts the sheet, so that a run can be repeated with one change. */
+  applicationForm = $state<ApplicationForm>({
+    isEnabled: false,
+    image: '',
+    command: '',
+    ready: '',
+    folder: '',
+    variables: '',
+  });
 
   constructor(
     private readonly shell: Shell,
@@ -60,7 +76,9 @@ export class TestState {
   /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
   readonly open = (preset: TestPreset = { kind: 'drill' }): void => {
     this.lab.pastViews.returnToLive();
-    this.sheetPreset = preset;
+    const { applicationImage: image, ...otherChoices } = preset;
+    if (image !== undefined) Object.assign(this.applicationForm, { isEnabled: true }, image === '' ? {} : { image });
+    this.sheetPreset = otherChoices;
   };
 
   readonly close = (): void => {
@@ -94,6 +112,10 @@ export class TestState {
       ),
       buildEntry('prove', words.proof.paletteTitle, words.proof.searchKeywords, { kind: 'proof' }),
       buildEntry('experiment', words.experiment.paletteTitle, words.experiment.searchKeywords, { kind: 'experiment' }),
+      buildEntry('application', words.application.paletteTitle, words.application.searchKeywords, {
+        kind: 'experiment',
+        applicationImage: '',
+      }),
     ];
   }
 }

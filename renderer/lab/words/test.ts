@@ -31,7 +31,7 @@ export const testWords = {
       experiment: {
         name: 'Experiment',
         question: 'Which writes are lost?',
-        description: 'Runs a schedule of faults while a client on every node writes and reads.',
+        description: 'Runs a schedule of faults while test clients write, and your own application if you like.',
       },
     },
 
@@ -58,6 +58,23 @@ export const testWords = {
       killOrderHeading: 'Killed in this order',
       skipped: (why: string) => `Not tried: ${why}`,
       startButton: 'Run the proof',
+    },
+
+    application: {
+      paletteTitle: 'Test my application during a failover…',
+      searchKeywords: 'quorate run, client, driver, container, image',
+      checkbox: 'Run my application meanwhile.',
+      note: 'Its exit code is the verdict. Its input is closed when the faults have ended.',
+      fields: {
+        image: { title: 'Image', placeholder: 'Required' },
+        command: { title: 'Command', placeholder: "The image's own" },
+        ready: { title: 'Ready after a line with', placeholder: 'Ready at once' },
+        folder: { title: 'Folder to mount at /work', placeholder: 'None' },
+        variables: { title: 'More variables', placeholder: 'NAME=VALUE …' },
+      },
+      needsShell: "This must be one plain command. For anything else, write sh -c '…'.",
+      badVariables: 'Write each as NAME=VALUE, with quotes around spaces.',
+      relativeFolder: 'Write the full path.',
     },
 
     experiment: {

@@ -4,10 +4,11 @@ import { formatCountWithNoun } from '../format.ts';
 export const pageWords = {
   topBar: {
     /** The label beside the name of a lab, e.g. `MicroOVN · 3 nodes`. */
-    labSummary: (recipe: string, nodeCount: number, engineTarget?: string) =>
+    labSummary: (recipe: string, nodeCount: number, engineTarget?: string, clientCount = 0) =>
       [
         recipe,
         formatCountWithNoun(nodeCount, 'node'),
+        ...(clientCount === 0 ? [] : [formatCountWithNoun(clientCount, 'client')]),
         ...(engineTarget === undefined ? [] : [`on ${engineTarget}`]),
       ].join(' · '),
     searchPrompt: 'Search, or run a command',

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { getPlottedDurationMs } from '../../../shared/experiment/plot.ts';
   import { toStoredExperiment, type ExperimentView } from '../../../shared/model/experiment.ts';
   import { secondsClock } from '../../lib/clock.svelte.ts';
   import FigureTable from '../figure-table.svelte';
@@ -26,7 +27,7 @@
     'latency',
   ];
   /** The duration of the longer experiment, so that both plots have the same time axis. */
-  const longestMs = $derived(Math.max(...views.map(({ duration }) => duration)));
+  const longestMs = $derived(Math.max(...views.map(getPlottedDurationMs)));
   /** Labels the experiments A, B and so on. */
   const getLetter = (index: number) => String.fromCharCode('A'.charCodeAt(0) + index);
   const [experimentHeading] = resultWords.kinds.experiment;

@@ -1,4 +1,5 @@
 import { formatExperimentDuration } from '../../../shared/experiment/report-text.ts';
+import type { ApplicationOutcome } from '../../../shared/model/application.ts';
 import type { ExperimentVerdict, ExperimentView, StoredExperiment } from '../../../shared/model/experiment.ts';
 import { formatTimeWithDay } from '../../lib/format.ts';
 import type { MarkKind } from '../../parts/kinds.ts';
@@ -11,6 +12,16 @@ export const verdictMarks: Readonly<Record<ExperimentVerdict, MarkKind>> = {
   kept: 'ok',
   lost: 'danger',
   unknown: 'warn',
+};
+
+/** The status mark for each outcome of the user's application. */
+export const applicationMarks: Readonly<Record<ApplicationOutcome, MarkKind>> = {
+  passed: 'ok',
+  failed: 'danger',
+  hung: 'danger',
+  'not-ready': 'danger',
+  'ended-early': 'danger',
+  interrupted: 'warn',
 };
 
 /** The name of one of the numbers that an experiment measures, such as the count of lost writes. */

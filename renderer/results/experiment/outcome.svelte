@@ -3,19 +3,30 @@
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import Mark from '../../parts/mark.svelte';
   import { resultWords } from '../words.ts';
-  import { verdictMarks } from './figures.ts';
+  import { applicationMarks, verdictMarks } from './figures.ts';
 
-  /** The verdict of an experiment (whether writes were lost) with its status mark, in its card and in comparisons. */
+  /**
+   * The verdict of an experiment with its status mark, in its card and in comparisons: that of the user's application,
+   * or else whether writes were lost.
+   */
   interface Props {
     view: ExperimentView;
   }
   let { view }: Props = $props();
 </script>
 
-<p class={view.verdict ?? 'unknown'}>
-  <Mark kind={verdictMarks[view.verdict ?? 'unknown']} size={20} />
-  <b>{describeExperimentVerdict(view) ?? resultWords.experiment.unchecked}</b>
-</p>
+{#if view.application === undefined}
+  <p class={view.verdict ?? 'unknown'}>
+    <Mark kind={verdictMarks[view.verdict ?? 'unknown']} size={20} />
+    <b>{describeExperimentVerdict(view) ?? resultWords.experiment.unchecked}</b>
+  </p>
+{:else if view.application.outcome !== null}
+  {@const mark = applicationMarks[view.application.outcome]}
+  <p class:lost={mark === 'danger'} class:unknown={mark === 'warn'}>
+    <Mark kind={mark} size={20} />
+    <b>{view.application.summary}</b>
+  </p>
+{/if}
 
 <style>
   p {

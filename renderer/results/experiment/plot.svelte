@@ -58,6 +58,22 @@
       {#each plot.faults as { title, label }, index (index)}
         <text class="name" x={label.x} y={label.y}>{title}</text>
       {/each}
+      {#if plot.application !== null}
+        {@const { title, titleY, top, bottom, marks, silence } = plot.application}
+        <text class="lane" x={plot.left} y={titleY}>{title}</text>
+        <text x={plot.left - 6} y={top + 9} text-anchor="end">stdout</text>
+        <text x={plot.left - 6} y={bottom} text-anchor="end">stderr</text>
+        {#if silence !== null}
+          <rect class="silence" x={silence.x} y={top} width={silence.width} height={bottom - top} />
+          <text class="name" x={silence.x + silence.width / 2} y={top + 15} text-anchor="middle">{silence.label}</text>
+        {/if}
+        {#each ['stdout', 'stderr'] as stream (stream)}
+          <path
+            class={stream}
+            d={marks.flatMap((mark) => (mark.stream === stream ? `M${mark.x} ${mark.y}v${mark.height}` : [])).join('')}
+          />
+        {/each}
+      {/if}
       {#each plot.lanes as { node, titleY, ticks, stale: staleReads } (node)}
         <text class="lane" x={plot.left} y={titleY}>{node}</text>
         {#each ticks as { y, label } (label)}
@@ -133,6 +149,16 @@
   .stale {
     stroke: var(--accent);
     stroke-width: 2;
+  }
+  .stdout {
+    stroke: var(--accent);
+  }
+  .stderr {
+    stroke: var(--danger);
+  }
+  .silence {
+    fill: var(--ink-3);
+    opacity: 0.16;
   }
   .gap {
     stroke: var(--danger-line);

@@ -6,6 +6,8 @@
   import Part from '../part.svelte';
   import type { ReportProps } from '../report-props.ts';
   import { resultWords } from '../words.ts';
+  import ApplicationFindings from './application-findings.svelte';
+  import ApplicationTimeline from './application-timeline.svelte';
   import Findings from './findings.svelte';
   import Plot from './plot.svelte';
 
@@ -22,7 +24,9 @@
   const leftovers = $derived(view.left);
 </script>
 
+{#if view.application !== undefined}<ApplicationFindings {view} application={view.application} />{/if}
 <Part title={words.plot.title}><Plot {view} /></Part>
+{#if view.application !== undefined}<ApplicationTimeline {view} application={view.application} />{/if}
 {@render earlierResults()}
 <div>
   <Fold

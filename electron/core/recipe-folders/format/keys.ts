@@ -162,7 +162,7 @@ const topLevelKeysShape = section(
     application: optional(
       applicationShape,
       null,
-      "The script that prints the variables which the product's drivers read, for the application in `quorate run`. See `variables` for its output.",
+      "The script that prints the variables which the product's drivers read, for the user's application in a client node. See `variables` for its output.",
     ),
     ports: optional(
       mapShape(portKeyShape, strictLineShape(24), 'names by port', { max: 20 }),

@@ -1,7 +1,7 @@
 import type { ClientHistory, ClientSummary, ExperimentView } from '../../../../shared/model/experiment.ts';
 import { defaultWriteIntervalMs } from '../write-history.ts';
 import { countWrites, findLostWrites, type WriteOutcomeCounts } from './lost-writes.ts';
-import { getPauseThresholdMs, splitTimeSpan } from './pauses.ts';
+import { getPauseThresholdMs, splitTimeSpan, type TimeSpan } from './pauses.ts';
 
 /** The sequence numbers of the writes whose rows exist at the end, keyed by the node of their client. */
 export type FinalRead = ReadonlyMap<string, ReadonlySet<number>>;
@@ -51,10 +51,7 @@ export function checkHistory(
     verdict: judgeWrites(totals),
     writes: totals,
     lost: checkedClients.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
-    gaps: findWriteGaps(
-      checkedClients.flatMap(({ surviving }) => surviving.map(getEndMs)),
-      durationMs,
-    ),
+    gaps: findWriteGaps(checkedClients, durationMs),
     clients: checkedClients.map((client, index) => summariseClient(client, staleReadsByClient[index] ?? null)),
     // One point in the chart for each write.
     points: checkedClients.flatMap(({ node, writes, isLost }) =>
@@ -194,10 +191,20 @@ function groupLostWrites(
  * Returns the periods in which no client had a surviving write acknowledged, if they are too long to be the normal wait
  * between two writes. With `roundTrip: 0`, slow writes do not raise that threshold.
  */
-const findWriteGaps = (acknowledgedAtMs: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
-  splitTimeSpan(acknowledgedAtMs, { from: 0, to: durationMs }).filter(
-    ({ from, to }) => to - from > getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 }),
-  );
+function findWriteGaps(clients: readonly CheckedClient[], durationMs: number): HistoryCheckResult['gaps'] {
+  const isLong = ({ from, to }: TimeSpan) =>
+    to - from > getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 });
+  // A client that starts a process for each write rests between two of them. The cluster has stopped nothing then.
+  const findEndOfRest = ({ surviving }: CheckedClient, gap: TimeSpan) => {
+    const nextIndex = surviving.findIndex((write) => getEndMs(write) >= gap.to);
+    const [previous, next] = [surviving[nextIndex - 1], surviving[nextIndex]];
+    return next !== undefined && previous?.n === next.n - 1 ? next.ms : gap.from;
+  };
+  const acknowledgedAtMs = clients.flatMap(({ surviving }) => surviving.map(getEndMs));
+  return splitTimeSpan(acknowledgedAtMs, { from: 0, to: durationMs })
+    .filter(isLong)
+    .filter((gap) => clients.every((client) => isLong({ from: findEndOfRest(client, gap), to: gap.to })));
+}
 
 function computeLatency(writes: readonly Write[]): ClientSummary['latency'] {
   const latenciesMs = writes

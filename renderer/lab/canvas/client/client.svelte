@@ -4,10 +4,9 @@
   import Icon from '../../../parts/icon.svelte';
   import Mark from '../../../parts/mark.svelte';
   import { getCanvas } from '../canvas-state.svelte.ts';
-  import Lines from '../lines.svelte';
-  import { formatArrowhead, formatRoundedPath } from '../paths.ts';
   import { formatRectStyle } from '../rects.ts';
   import { canvasWords } from '../words.ts';
+  import ClientLines from './client-lines.svelte';
   import { placeClient } from './place-client.ts';
 
   /** A client of Keep writing. While its writes are acknowledged, a line leads to the node that takes them. */
@@ -32,12 +31,7 @@
 </script>
 
 {#if placed !== null}
-  {#if isConnected}
-    <Lines>
-      <path class="connection" d={formatRoundedPath(placed.points, 8)} />
-      <path class="head" d={formatArrowhead(placed.points, 9)} />
-    </Lines>
-  {/if}
+  <ClientLines lines={isConnected ? [placed.points] : []} />
   <div
     class="client t12"
     class:compact={placed.isCompact}
@@ -55,13 +49,6 @@
 {/if}
 
 <style>
-  .connection {
-    stroke: var(--ink-3);
-  }
-  .head {
-    fill: var(--ink-3);
-    stroke: none;
-  }
   .client {
     position: absolute;
     display: flex;

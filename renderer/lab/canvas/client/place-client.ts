@@ -60,11 +60,8 @@ function findSpot(
   const brackets =
     layout.rowCentresY.length > 2 ? [{ ...bounds, top: channel.bottom - bracketHeight, bottom: channel.bottom }] : [];
   const obstacles = [...drawn, ...brackets, ...listFrameBorders(layout)];
-  // On its way to another zone, the line may cross other lines, but not run along them.
-  const listBarriers = (segment: WorldRect) =>
-    isInOtherZone
-      ? [...occupied.nodes, ...occupied.texts, ...occupied.lines.filter((line) => isWide(line) === isWide(segment))]
-      : drawn;
+  // On its way to another zone, the line may cross other lines.
+  const listBarriers = (segment: WorldRect) => (isInOtherZone ? listCrossingBarriers(occupied, segment) : drawn);
   for (const offset of offsets) {
     const spot = { x: Math.round(preferred.x + offset.x), y: Math.round(preferred.y + offset.y) };
     const padded = getCentredRect(spot, { width: clientSize.width + 8, height: clientSize.height + 6 });
@@ -77,6 +74,32 @@ function findSpot(
   }
   return null;
 }
+
+/** Returns a further line from a client's box to a node, or null if each would cross something. */
+export function routeClientLine(
+  box: WorldRect,
+  server: string,
+  { layout, positions }: PlacedNodes,
+  occupied: OccupiedAreas,
+): OrthogonalPath | null {
+  const centre = positions.get(server);
+  if (centre === undefined) return null;
+  const spot = { x: (box.left + box.right) / 2, y: (box.top + box.bottom) / 2 };
+  const size = { width: box.right - box.left, height: box.bottom - box.top };
+  const paths = listClientPaths(spot, size, getCentredRect(centre, layout.nodeSize));
+  return (
+    paths.find((path) =>
+      getSegmentRects(path).every((segment) => isClearOf(segment, listCrossingBarriers(occupied, segment))),
+    ) ?? null
+  );
+}
+
+/** Lists what a line must avoid if it may cross other lines, but not run along them. */
+const listCrossingBarriers = ({ nodes, texts, lines }: OccupiedAreas, segment: WorldRect): readonly WorldRect[] => [
+  ...nodes,
+  ...texts,
+  ...lines.filter((line) => isWide(line) === isWide(segment)),
+];
 
 const isWide = ({ left, right, top, bottom }: WorldRect): boolean => right - left > bottom - top;
 

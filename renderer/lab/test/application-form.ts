@@ -1,0 +1,65 @@
+import type { ApplicationRequest } from '../../../shared/model/application.ts';
+import { parseArguments } from '../../../shared/shell/parse-line.ts';
+import { labWords } from '../words.ts';
+
+const words = labWords.test.application;
+
+/** What the user has typed about the application that runs during an experiment. */
+export interface ApplicationForm {
+  isEnabled: boolean;
+  image: string;
+  /** Words as in a shell. */
+  command: string;
+  ready: string;
+  folder: string;
+  /** Words as in a shell, each `NAME=VALUE`. */
+  variables: string;
+}
+
+/** The request of a form, or the errors of its fields. The request is also null while the image is missing. */
+export interface ParsedApplicationForm {
+  readonly request: ApplicationRequest | null;
+  readonly errors: Readonly<Partial<Record<keyof ApplicationForm, string>>>;
+}
+
+/** Converts the form into a request. */
+export function parseApplicationForm({
+  image,
+  command,
+  ready,
+  folder,
+  variables,
+}: ApplicationForm): ParsedApplicationForm {
+  const splitWords = (line: string) => (line.trim() === '' ? [] : parseArguments(line.trim()));
+  const [argv, assignments] = [splitWords(command), splitWords(variables)];
+  const areAssignmentsValid = assignments?.every((text) => /^[^\s=]+=/.test(text)) === true;
+  // The backend's working folder means nothing to the user of the app.
+  const isFolderValid = /^(?:$|[/\\]|[A-Za-z]:[/\\])/.test(folder.trim());
+  const errors = {
+    ...(argv === null && { command: words.needsShell }),
+    ...(!areAssignmentsValid && { variables: words.badVariables }),
+    ...(!isFolderValid && { folder: words.relativeFolder }),
+  };
+  if (image.trim() === '' || argv === null || !areAssignmentsValid || !isFolderValid) return { request: null, errors };
+  const mounts = folder.trim() === '' ? [] : [folder.trim()];
+  return {
+    request: { image: image.trim(), command: argv, mounts, variables: assignments, ...(ready !== '' && { ready }) },
+    errors,
+  };
+}
+
+/** Returns the arguments of the `quorate run` that starts the same experiment. */
+export function formatRunArguments(
+  lab: string,
+  { image, command, mounts = [], variables = [], ready }: ApplicationRequest,
+  experimentArguments: readonly string[],
+): readonly string[] {
+  return [
+    ...['run', lab, '--image', image],
+    ...mounts.flatMap((folder) => ['--mount', folder]),
+    ...variables.flatMap((variable) => ['--env', variable]),
+    ...experimentArguments,
+    ...(ready === undefined ? [] : ['--ready', ready]),
+    ...(command.length === 0 ? [] : ['--', ...command]),
+  ];
+}

@@ -1,0 +1,100 @@
+import { expect, type Page } from '@playwright/test';
+import { toStoredExperiment, type ExperimentPreview } from '../../shared/model/experiment.ts';
+import { expectAccessible } from './axe.ts';
+import { LabPage } from './lab-page.ts';
+import { clientNode, hangingApplication, withPartition } from './lab/application.ts';
+import { experimentRun, splitBrain } from './lab/experiment-run.ts';
+import { lxdView } from './lab/lxd-views.ts';
+import { healthy, openView } from './lab/screen.ts';
+import { labView } from './lab/views.ts';
+import { test } from './layout/test.ts';
+
+const report = { ...splitBrain('a1', false), application: hangingApplication };
+const { lab, name, title, description } = report;
+const client = (page: Page, clientName = 'app') => page.getByRole('button', { name: `Client ${clientName},` });
+
+test('the canvas draws a client with its connection, and its menu cuts it off', async ({ page }) => {
+  const view = { ...labView(healthy), clients: [clientNode()] };
+  const server = await openView(page, view, { 'links.set': () => ({}) });
+  await expect(client(page)).toHaveAccessibleName('Client app, connected to node-1');
+  await expectAccessible(page, 'a client node');
+  await client(page).click();
+  await page.getByRole('menuitem', { name: 'Cut off from' }).click();
+  await page.getByRole('menuitem', { name: 'node-2' }).click();
+  await expect
+    .poll(() => server.calls.find((call) => call.name === 'links.set')?.input)
+    .toMatchObject({
+      links: [
+        { from: 'app', to: 'node-2', loss: 100 },
+        { from: 'node-2', to: 'app', loss: 100 },
+      ],
+    });
+
+  server.push(withPartition(view, { shape: 'isolate', node: 'node-1' }));
+  await expect(client(page)).toHaveAccessibleName('Client app, cut off from node-1');
+  server.push(withPartition(view, { shape: 'isolate', node: 'app' }));
+  await expect(client(page)).toHaveAccessibleName('Client app, cut off from all nodes');
+});
+
+for (const nodes of [6, 50])
+  test(`clients are shown beside ${nodes} nodes in zones`, async ({ page }) => {
+    const domains = Array.from({ length: nodes }, (_, index) => `rack-${index % 3}`);
+    const clients = [clientNode(), clientNode({ name: 'checkout', zone: 'rack-2' })];
+    await openView(page, { ...lxdView({ nodes, kept: 'little', domains }), clients });
+    await expect(client(page)).toBeVisible();
+    await expect(client(page, 'checkout')).toBeVisible();
+  });
+
+test('the Test sheet starts an experiment with an application, and its panel shows the verdict', async ({ page }) => {
+  const schedule = { steps: ['Isolate the leader'], waits: 0, mayErase: false, firstFault: null, problems: [] };
+  const preview: ExperimentPreview = { name, title, description, ...schedule };
+  const server = await openView(page, labView(healthy), {
+    'experiment.list': () => [{ name, title, description }],
+    'experiment.preview': () => preview,
+    'lab.experiment': () => ({ runId: 'run-5' }),
+  });
+  const sheet = await new LabPage(page).test('Experiment');
+  const start = sheet.getByRole('button', { name: 'Run the experiment' });
+  await sheet.getByLabel('Run my application').check();
+  await expect(start).toBeDisabled();
+  await sheet.getByLabel('Image').fill('shop-tests');
+  await sheet.getByLabel('Command', { exact: true }).fill('npm test | tee log');
+  await expect(sheet).toContainText('This must be one plain command.');
+  await expect(start).toBeDisabled();
+  await sheet.getByLabel('Command', { exact: true }).fill('npm test');
+  await sheet.getByLabel('Ready after').fill('connected');
+  await sheet.getByLabel('More variables').fill("GREETING='a b'");
+  await expect(sheet).toContainText('--during split-brain --ready connected -- npm test');
+  await expectAccessible(page, 'the form of an application');
+  server.run(experimentRun('done', report));
+  await start.click();
+  await expect
+    .poll(() => server.calls.find((call) => call.name === 'lab.experiment')?.input)
+    .toMatchObject({
+      application: { image: 'shop-tests', command: ['npm', 'test'], ready: 'connected', variables: ['GREETING=a b'] },
+    });
+  await expect(page.getByRole('region', { name: 'Experiment: Split brain' })).toContainText('app failed');
+});
+
+test("Results puts the application's lines between the faults, as text", async ({ page }) => {
+  const server = await openView(page, labView(healthy), { 'experiment.report': () => report });
+  server.send('results', [
+    { kind: 'experiment', id: report.id, lab, at: Date.now(), figures: toStoredExperiment(report)! },
+  ]);
+  await page.evaluate((hash) => void (location.hash = hash), `#/lab/${lab}/results/${report.id}`);
+  const article = page.getByRole('article');
+  await expect(article.getByRole('heading', { level: 1 })).toContainText('app failed');
+  await expect(article).toContainText("Quorate's own clients wrote again at");
+  const rows = article.getByRole('list', { name: "Your application's output" }).getByRole('listitem');
+  await expect(rows).toContainText([
+    '20 orders are stored',
+    'Isolate node-1',
+    "Quorate's clients write again",
+    '<b>Connection terminated</b>',
+    'app failed',
+  ]);
+  await expectAccessible(page, 'the result of an application');
+  await expect(rows.filter({ hasText: /\D10 orders/ })).toHaveCount(0);
+  await article.getByRole('button', { name: 'Show all stored lines' }).click();
+  await expect(rows.filter({ hasText: /\D10 orders/ })).toHaveCount(1);
+});
