@@ -76,7 +76,7 @@ export const longParts = [
     name: 'operations',
     files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
       engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/operations-killed engine/prove
-      engine/node-base-others endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
+      engine/node-base-others engine/run-example endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
   },
   {
     name: 'engines',
@@ -133,6 +133,12 @@ export const parts = [
   { name: 'zones', files: 'engine/zones', images: 'etcd valkey postgres lxd lxd-next incus net' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
+  {
+    name: 'run',
+    files: 'engine/run*',
+    images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
+    packages: keyring,
+  },
   {
     name: 'keep-writing',
     files: 'engine/keep-writing',

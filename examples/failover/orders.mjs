@@ -1,8 +1,8 @@
 // Stores an order five times a second with the driver `pg`, until its standard input is closed. It passes if no query
 // has hung, and every acknowledged order is still there. Set TIMEOUT_MS to turn the driver's timeouts on.
-const assert = require('node:assert/strict');
-const { setTimeout: sleep } = require('node:timers/promises');
-const { Client } = require('pg');
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import pg from 'pg';
 
 const hosts = process.env.PGHOST.split(',');
 const timeoutMs = Number(process.env.TIMEOUT_MS ?? 0);
@@ -18,7 +18,7 @@ async function query(text, values) {
   const host = hosts[hostIndex % hosts.length];
   try {
     if (client === null) {
-      client = new Client({ host, connectionTimeoutMillis: timeoutMs, query_timeout: timeoutMs });
+      client = new pg.Client({ host, connectionTimeoutMillis: timeoutMs, query_timeout: timeoutMs });
       client.on('error', (error) => console.error(`${host}: ${error.message}`));
       await client.connect();
     }

@@ -28,6 +28,7 @@ import { benchWalkthrough } from './bench-walkthrough.ts';
 import { benchWatching } from './bench-watching.ts';
 import { benchDisks } from './bench-disks.ts';
 import { benchProve } from './bench-prove.ts';
+import { benchRun } from './bench-run.ts';
 import { benchTenfold } from './bench-tenfold.ts';
 import type { Result } from './measure.ts';
 import { benchLogMemory } from './bench-log-memory.ts';
@@ -62,6 +63,7 @@ export const allParts: readonly Parts[] = [
   { names: ['tenfold'], run: benchTenfold },
   { names: ['links'], run: benchLinks },
   { names: ['forward'], run: benchForward },
+  { names: ['run'], run: benchRun },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },
   { names: ['challenge'], run: benchChallenge },
   { names: ['parsers'], run: benchParsers },

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import {
@@ -184,11 +183,4 @@ it('libpq with the addresses of all nodes finds the new primary after a kill', a
   await expectQuorateOutput('kill', sql, 'node-1');
   await expectQuorateOutput('do', sql, 'promote', 'node-2', '--yes');
   expect(await primary()).not.toBe(first);
-}, 400_000);
-
-it('the example for a CI passes, and leaves no lab', async () => {
-  const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'labs.md'), 'utf8');
-  const [, script = 'false'] = /```bash\n(.*?)```/s.exec(page) ?? [];
-  const [name = ''] = /^ci-\d+$/m.exec(await bash(script)) ?? expect.fail('No lab was deployed.');
-  expect(await expectQuorateOutput('list')).not.toContain(name);
 }, 400_000);

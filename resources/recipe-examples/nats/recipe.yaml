@@ -102,3 +102,6 @@ connect:
   - title: NATS
     port: 4222
     commands: ['nats --server 127.0.0.1:$port stream info LAB']
+
+application: |
+  echo "NATS_URL=nats://${addresses// /:4222,nats://}:4222"

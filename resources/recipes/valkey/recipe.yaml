@@ -422,7 +422,7 @@ connect:
 application: |
   port=$(awk '$1 == "port" { port = $2 } END { print port ? port : 26379 }' /etc/valkey/sentinel.conf)
   echo "SENTINELS=${addresses// /:$port,}:$port"
-  echo SENTINEL_NAME=lab
+  awk '$1 == "sentinel" && $2 == "monitor" { print "SENTINEL_NAME=" $3; exit }' /etc/valkey/sentinel.conf
   [ -z "${REDISCLI_AUTH:-}" ] || echo "REDISCLI_AUTH=$REDISCLI_AUTH"
 
 tests:

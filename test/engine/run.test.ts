@@ -1,0 +1,3 @@
+import { defineRunSuite } from './run-suite.ts';
+
+defineRunSuite(`clients-${process.pid}`);
