@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Experiment } from '../../shared/public/experiment.ts';
 import type { Inspection } from '../../shared/public/inspection.ts';
 import { buildCli, quorate, quorateJson, startQuorate, testStateEnvironment } from './quorate.ts';
@@ -10,8 +10,11 @@ import { until } from './until.ts';
 
 const long = { timeout: 300_000 };
 
-/** Defines the tests of `quorate run` that every container engine has to pass. */
-export function defineRunSuite(lab: string): void {
+/**
+ * Defines the tests of `quorate run` that every container engine has to pass.
+ * @param getSharedFolder returns a folder that the engine sees under the same path
+ */
+export function defineRunSuite(lab: string, getSharedFolder: () => Promise<string>): void {
   const { folder, write } = createTestFolder();
   const bareImage = `localhost/${lab}-bare`;
   let image = '';
@@ -91,22 +94,16 @@ export function defineRunSuite(lab: string): void {
   });
 
   test('mounts only the folders that are named, and adds no privilege', long, async () => {
-    write('input.txt', 'größe\n');
-    chmodSync(folder, 0o777);
-    const script =
-      'cat input.txt; echo made > output.txt; ! touch /data/x 2>/dev/null; grep NoNewPrivs /proc/self/status';
-    const { exitCode, stdout } = await run(
-      '--mount',
-      folder,
-      '--mount',
-      `${folder}:/data:ro`,
-      'sh',
-      '--',
-      '-c',
-      script,
-    );
-    expect([exitCode, stdout]).toEqual([0, 'größe\nNoNewPrivs:\t1\n']);
-    expect(readFileSync(join(folder, 'output.txt'), 'utf8')).toBe('made\n');
+    const shared = mkdtempSync(join(await getSharedFolder(), 'mount größe-'));
+    onTestFinished(() => rmSync(shared, { recursive: true }));
+    writeFileSync(join(shared, 'input.txt'), 'größe\n');
+    const mounts = ['--mount', shared, '--mount', `${shared}:/data:ro`];
+    const script = 'cat input.txt; echo made > output.txt; ! touch /data/x && grep NoNewPrivs /proc/self/status';
+    expect(await run(...mounts, '--', 'sh', '-c', script)).toMatchObject({
+      exitCode: 0,
+      stdout: 'größe\nNoNewPrivs:\t1\n',
+    });
+    expect(readFileSync(join(shared, 'output.txt'), 'utf8')).toBe('made\n');
 
     const shell = await startShell();
     const format = '{{.HostConfig.Privileged}} {{len .Mounts}}';

@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { defineRunSuite } from './run-suite.ts';
 
-defineRunSuite(`clients-${process.pid}`);
+defineRunSuite(`clients-${process.pid}`, () => Promise.resolve(tmpdir()));

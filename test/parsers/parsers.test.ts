@@ -27,6 +27,7 @@ import { parseArguments } from '../../shared/shell/parse-line.ts';
 import { controlCharacter } from '../../shared/text/printable.ts';
 import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { anyText } from './any-text.ts';
+import { cut } from './cut.ts';
 import { findTestNodeByAddress, buildCapturedPacket, tcpFrame, udpFrame } from '../fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 
@@ -51,14 +52,6 @@ const request = fc.record(
   { requiredKeys: ['recipe'], noNullPrototype: true },
 );
 
-/** Cuts bytes or text at these places. */
-function cut<T extends { slice(from: number, to?: number): T; readonly length: number }>(
-  whole: T,
-  places: readonly number[],
-): readonly T[] {
-  const at = [0, ...places.map((place) => place % (whole.length + 1)).sort((a, b) => a - b), whole.length];
-  return at.slice(1).map((end, index) => whole.slice(at[index] ?? 0, end));
-}
 const places = fc.array(fc.nat(), { maxLength: 8 });
 
 describe('files of users', () => {

@@ -19,6 +19,7 @@ import {
   getApplicationContainerName,
 } from './containers.ts';
 import { readContainerLog } from './log.ts';
+import { assertMountsAreShared } from './mounts.ts';
 
 const proxyReadyTimeoutMs = 30_000;
 
@@ -116,8 +117,9 @@ export class DockerClients implements EngineClients {
     return started[0] as AttachedProcess;
   }
 
-  async #startApplication(id: string, { files, node }: ClientSpec): Promise<AttachedProcess> {
-    const { api } = this.dependencies;
+  async #startApplication(id: string, { files, mounts, node }: ClientSpec): Promise<AttachedProcess> {
+    const { api, kind } = this.dependencies;
+    if (kind === 'podman') await assertMountsAreShared(api, id, mounts);
     if (files.length > 0)
       await copyIntoContainer(
         api,

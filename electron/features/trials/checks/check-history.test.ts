@@ -54,6 +54,19 @@ test('ends a run of lost writes only at a lasting one, and does not let lost wri
   });
 });
 
+test('a short rest of a client between two writes is no gap, but a slow write or a paused client is', () => {
+  const findGaps = (ms: number, took: number) => {
+    const writes = [
+      { n: 1, ms: 0, took: 10, result: 'acknowledged' },
+      { n: 2, ms, took, result: 'acknowledged' },
+    ] as const;
+    return checkHistory([{ node: 'a', writes, reads: [] }], final({ a: [1, 2] }), ms + took).gaps;
+  };
+  expect(findGaps(900, 300)).toEqual([]);
+  expect(findGaps(100, 1100)).toEqual([{ from: 10, to: 1200 }]);
+  expect(findGaps(8000, 10)).toEqual([{ from: 10, to: 8010 }]);
+});
+
 test('dates a stale read by the oldest lasting write that it lacks', () => {
   const read = (ms: number, last: number) => ({ ms, took: 5, has: { a: [[1, last] as const] } });
   // Write 2 is lost, and write 3 is acknowledged at 1010.

@@ -192,13 +192,14 @@ function groupLostWrites(
  * between two writes. With `roundTrip: 0`, slow writes do not raise that threshold.
  */
 function findWriteGaps(clients: readonly CheckedClient[], durationMs: number): HistoryCheckResult['gaps'] {
-  const isLong = ({ from, to }: TimeSpan) =>
-    to - from > getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 });
-  // A client that starts a process for each write rests between two of them. The cluster has stopped nothing then.
+  const thresholdMs = getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 });
+  const isLong = ({ from, to }: TimeSpan) => to - from > thresholdMs;
+  // A client that starts a process for each write rests between two of them. The cluster has stopped nothing then. A
+  // longer rest means that the client was paused together with its server.
   const findEndOfRest = ({ surviving }: CheckedClient, gap: TimeSpan) => {
     const nextIndex = surviving.findIndex((write) => getEndMs(write) >= gap.to);
     const [previous, next] = [surviving[nextIndex - 1], surviving[nextIndex]];
-    return next !== undefined && previous?.n === next.n - 1 ? next.ms : gap.from;
+    return next !== undefined && previous?.n === next.n - 1 ? Math.min(next.ms, gap.from + thresholdMs) : gap.from;
   };
   const acknowledgedAtMs = clients.flatMap(({ surviving }) => surviving.map(getEndMs));
   return splitTimeSpan(acknowledgedAtMs, { from: 0, to: durationMs })
