@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationReport } from '../model/application.ts';
-import { listApplicationFindings } from './application-text.ts';
+import { buildApplicationTimeline, listApplicationFindings } from './application-text.ts';
 
 const application: ApplicationReport = {
   name: 'app',
@@ -17,18 +17,39 @@ const application: ApplicationReport = {
   lines: [{ ms: 3000, stream: 'stdout', text: 'a' }],
 };
 const listFindings = (gaps: readonly { from: number; to: number }[], changes: Partial<ApplicationReport> = {}) =>
-  listApplicationFindings({ faults: [], gaps, duration: 60_000, verdict: 'kept' }, { ...application, ...changes });
+  listApplicationFindings({ faults: [], gaps, duration: 60_000, left: [] }, { ...application, ...changes });
 
 test.each([
   [[], /kept writing meanwhile/],
   [[{ from: 3000, to: 30_000 }], /wrote again at 30\.00 s, 20\.0 s before/],
   [[{ from: 3000, to: 50_500 }], /could not write either/],
+  [[{ from: 40_000, to: 50_500 }], /could not write from 40\.00 s/],
 ])("compares the application's silence with the gaps %j", (gaps, expected) => {
   expect(listFindings(gaps)).toEqual([expect.stringMatching(expected)]);
 });
 
 test('says that an application left before the schedule had ended', () => {
   expect(listFindings([], { outcome: 'passed', endedAt: 9000, longestSilence: null })).toEqual([
-    'app exited at 9.00 s, before the schedule had ended.',
+    expect.stringContaining('app exited at 9.00 s, so its verdict says nothing about the end of the faults.'),
+  ]);
+});
+
+test('says that the application has checked its data in a lab that was not repaired', () => {
+  const view = { faults: [], gaps: [], duration: 60_000, left: ['Not all servers follow one leader.'] };
+  expect(listApplicationFindings(view, { ...application, longestSilence: null })).toEqual([
+    expect.stringMatching(/not fully repaired.*--force/),
+  ]);
+});
+
+test('a shortened timeline keeps the first error, and the first line after the errors', () => {
+  const lines = Array.from({ length: 90 }, (_, index) => ({
+    ms: index * 100,
+    stream: index >= 30 && index < 60 ? ('stderr' as const) : ('stdout' as const),
+    text: String(index),
+  }));
+  const view = { faults: [], gaps: [], duration: 60_000, left: [] };
+  const rows = buildApplicationTimeline(view, { ...application, lines, longestSilence: null }, 1);
+  expect(rows.filter(({ source }) => source.startsWith('std')).map(({ text }) => Number(text))).toEqual([
+    0, 29, 30, 59, 60, 87, 88, 89,
   ]);
 });

@@ -1,10 +1,10 @@
 import type { ApplicationLine, ApplicationReport } from '../model/application.ts';
 import type { ExperimentView } from '../model/experiment.ts';
-import { plural } from '../text/sentences.ts';
-import { formatExperimentDuration, formatExperimentTime } from './report-text.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { describeExperimentVerdict, formatExperimentDuration, formatExperimentTime } from './report-text.ts';
 
-/** A shorter pause in an application's output is not worth a finding, like a shorter gap in the writes. */
-const minSilenceMs = 1000;
+/** A shorter pause in an application's output is not worth a finding, since many print a line every second. */
+const minSilenceMs = 2000;
 /**
  * A shorter gap in the writes of Quorate's clients can be one slow write, such as one that tries a lost server first.
  */
@@ -20,7 +20,7 @@ export interface ApplicationTimelineRow {
   readonly text: string;
 }
 
-type ExperimentFacts = Pick<ExperimentView, 'faults' | 'gaps' | 'duration' | 'verdict'>;
+type ExperimentFacts = Pick<ExperimentView, 'faults' | 'gaps' | 'duration' | 'left'>;
 
 /** Returns an application's longest pause in its output, if it has printed anything and the pause is notable. */
 export function findNotableSilence({
@@ -31,6 +31,15 @@ export function findNotableSilence({
   return isNotable ? longestSilence : null;
 }
 
+/**
+ * Returns the verdict on the writes of Quorate's own clients, without a full stop. Beside an application, it says whose
+ * writes they are. Null until they have been checked.
+ */
+export function describeOwnClientsVerdict(view: ExperimentView): string | null {
+  const verdict = describeExperimentVerdict(view)?.replace(/\.$/, '') ?? null;
+  return verdict === null || view.application === undefined ? verdict : `Quorate's own clients: ${verdict}`;
+}
+
 /** Lists what an experiment has shown about its application, apart from its outcome, a sentence for each. */
 export function listApplicationFindings(view: ExperimentFacts, application: ApplicationReport): readonly string[] {
   const { name, outcome, endedAt, lineCount, lines } = application;
@@ -38,12 +47,23 @@ export function listApplicationFindings(view: ExperimentFacts, application: Appl
   const hasLeftEarly = hasOwnVerdict && endedAt !== null && endedAt < view.duration;
   return [
     ...describeSilence(view, application),
-    ...(hasLeftEarly ? [`${name} exited at ${formatExperimentTime(endedAt)}, before the schedule had ended.`] : []),
+    ...(hasLeftEarly ? [describeEarlyExit(view, name, endedAt)] : []),
     ...(outcome === 'hung'
       ? [`The standard input of ${name} was closed when the faults had ended, which asks it to exit.`]
       : []),
+    ...(view.left.length > 0 && !hasLeftEarly
+      ? [
+          `The lab was not fully repaired when ${name} ended, so it may have used an outdated server. With \`--force\`, the repair may erase writes that only such a server has.`,
+        ]
+      : []),
     ...(lines.length < lineCount ? [`Of its ${lineCount} lines, ${lines.length} are stored.`] : []),
   ];
+}
+
+function describeEarlyExit({ faults }: ExperimentFacts, name: string, endedAt: number): string {
+  const missedTitles = faults.filter(({ from }) => from > endedAt).map(({ title }) => `"${title}"`);
+  const missed = missedTitles.length === 0 ? 'the end of the faults' : formatList(missedTitles);
+  return `${name} exited at ${formatExperimentTime(endedAt)}, so its verdict says nothing about ${missed}. Let it run until its standard input is closed.`;
 }
 
 /** Compares the application's longest silence with the time in which Quorate's own clients could not write. */
@@ -57,7 +77,8 @@ function describeSilence({ gaps, duration }: ExperimentFacts, application: Appli
   if (comparedUntil - from <= minSilenceMs) return [sentence];
   const lastGap = listOutages(gaps).findLast((gap) => gap.from < comparedUntil && gap.to > from);
   if (lastGap === undefined) return [`${sentence} Quorate's own clients kept writing meanwhile.`];
-  if (lastGap.to >= comparedUntil) return [`${sentence} Quorate's own clients could not write either.`];
+  const gapStart = lastGap.from - from > minSilenceMs ? `from ${formatExperimentTime(lastGap.from)}` : 'either';
+  if (lastGap.to >= comparedUntil) return [`${sentence} Quorate's own clients could not write ${gapStart}.`];
   const lead = formatExperimentDuration(to - lastGap.to);
   return [
     `${sentence} Quorate's own clients wrote again at ${formatExperimentTime(lastGap.to)}, ${lead} before that silence ended.`,
@@ -77,7 +98,11 @@ export function buildApplicationTimeline(
   const { lines } = application;
   const silence = findNotableSilence(application);
   const firstErrorAt = lines.find(({ stream }) => stream === 'stderr')?.ms;
-  const anchors = [...events.map(({ ms }) => ms), silence?.to, firstErrorAt].flatMap((ms) =>
+  // The first ordinary line after the errors usually shows that the application has recovered.
+  const recoveredAt = lines.findLast(
+    ({ stream }, index) => stream === 'stdout' && lines[index - 1]?.stream === 'stderr',
+  )?.ms;
+  const anchors = [...events.map(({ ms }) => ms), silence?.to, firstErrorAt, recoveredAt].flatMap((ms) =>
     ms === undefined ? [] : [lines.filter((line) => line.ms < ms).length],
   );
   const isShown = (index: number) =>

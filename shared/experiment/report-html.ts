@@ -1,13 +1,7 @@
 import type { ExperimentView } from '../model/experiment.ts';
-import { buildApplicationTable, listApplicationFindings } from './application-text.ts';
+import { buildApplicationTable, describeOwnClientsVerdict, listApplicationFindings } from './application-text.ts';
 import { layOutPlot, type ApplicationLane, type ExperimentPlot, type PlotLane } from './plot.ts';
-import {
-  buildClientTable,
-  buildFaultTable,
-  listExperimentFindings,
-  formatExperimentDuration,
-  describeExperimentVerdict,
-} from './report-text.ts';
+import { buildClientTable, buildFaultTable, listExperimentFindings, formatExperimentDuration } from './report-text.ts';
 
 const plotWidthPx = 960;
 
@@ -78,8 +72,8 @@ export function renderExperimentReport(view: ExperimentView): string {
 <h1>${escapeHtml(title)}</h1>
 <p class="about">${escapeHtml(subtitleParts.join(' · '))}</p>
 <p class="about">${escapeHtml(description)}</p>
-${renderApplicationVerdict(view)}<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeExperimentVerdict(view) ?? 'The writes were not checked')}</p>
-<ul>${[...listExperimentFindings(view), ...cleanupProblems].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
+${renderApplicationVerdict(view)}<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeOwnClientsVerdict(view) ?? 'The writes were not checked')}</p>
+<ul>${[...listExperimentFindings(view), ...cleanupProblems].map(renderFinding).join('')}</ul>
 <h2>Latency of each write</h2>
 ${renderPlot(layOutPlot(view, plotWidthPx))}
 ${renderLegend()}
@@ -94,10 +88,12 @@ ${renderTable(buildFaultTable(view))}
 
 const escapeHtml = (raw: string) => raw.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
+const renderFinding = (text: string) => `<li>${escapeHtml(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>')}</li>`;
+
 function renderApplicationVerdict(view: ExperimentView): string {
   const { application } = view;
   if (application === undefined) return '';
-  const findings = listApplicationFindings(view, application).map((finding) => `<li>${escapeHtml(finding)}</li>`);
+  const findings = listApplicationFindings(view, application).map(renderFinding);
   return `<p class="verdict ${application.outcome === 'passed' ? 'kept' : 'lost'}">${escapeHtml(application.summary ?? '')}</p>
 <p class="about">${escapeHtml(`${application.image} ${application.command}`)}</p>
 <ul>${findings.join('')}</ul>
@@ -108,7 +104,7 @@ function renderApplicationTimeline(view: ExperimentView): string {
   const { application } = view;
   if (application === undefined) return '';
   const table = renderTable(buildApplicationTable(view, application));
-  return `<h2>The application's output between the faults</h2>\n<div class="timeline">${table}</div>\n`;
+  return `<h2>The application's output</h2>\n<div class="timeline">${table}</div>\n`;
 }
 
 function renderTable([headings = [], ...rows]: readonly (readonly string[])[]): string {

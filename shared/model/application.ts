@@ -6,6 +6,9 @@ const text = (maxLength: number) => v.pipe(v.string(), v.maxLength(maxLength));
 /** How long an application has to get ready, and to exit after the faults, in seconds. */
 export const applicationTimeoutSeconds = { default: 60, min: 1, max: 86_400 } as const;
 
+/** The same as the amount that a user can write. */
+export const applicationTimeoutRange = { unit: 's', ...applicationTimeoutSeconds, allowsFractions: true } as const;
+
 /** The request to run the user's application in a client node. */
 export const applicationRequest = v.strictObject({
   image: text(1000),

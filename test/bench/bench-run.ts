@@ -1,8 +1,8 @@
 import { quorate, run, timed, withLab } from './commands.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 
-/** A built-in recipe that observes its lab for the variables, and a recipe folder that runs a script for them. */
-const recipes = ['postgres', 'etcd'];
+/** The first two run one script for the variables, and the last observes its whole lab for them. */
+const recipes = ['postgres', 'etcd', 'ovn-raft'];
 
 /** `quorate run LAB -- true`, compared with `docker run` on the same network plus the start of Quorate. */
 export async function benchRun(): Promise<Result[]> {
@@ -24,8 +24,7 @@ async function measure(recipe: string, lab: string): Promise<Result> {
     subject: () => timed(() => quorate('run', lab, '--no-input', '--image', image, '--', 'true')),
     reference: () =>
       timed(async () => {
-        // Unlike `--version`, this command loads the code that every command on a lab needs.
-        await quorate('recipes');
+        await quorate('--version');
         await run('docker', ['run', '--rm', '--network', `${lab}-mgmt`, image, 'true']);
       }),
   });

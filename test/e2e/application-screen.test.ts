@@ -64,15 +64,20 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await sheet.getByLabel('Command', { exact: true }).fill('npm test');
   await sheet.getByLabel('Ready after').fill('connected');
   await sheet.getByLabel('More variables').fill("GREETING='a b'");
-  await expect(sheet).toContainText('--during split-brain --ready connected -- npm test');
+  await sheet.getByLabel('Time to get ready').fill('5m');
+  await expect(sheet).toContainText('--during split-brain --ready connected --timeout 300s -- npm test');
   await expectAccessible(page, 'the form of an application');
-  server.run(experimentRun('done', report));
+  const lines = hangingApplication.lines.slice(0, 22);
+  const running = { ...hangingApplication, outcome: null, summary: null, endedAt: null, lines };
+  server.run(experimentRun('running', { ...report, application: running }));
   await start.click();
   await expect
     .poll(() => server.calls.find((call) => call.name === 'lab.experiment')?.input)
     .toMatchObject({
       application: { image: 'shop-tests', command: ['npm', 'test'], ready: 'connected', variables: ['GREETING=a b'] },
     });
+  await expect(page.getByRole('list', { name: 'latest lines' })).toContainText('20 orders are stored');
+  server.run(experimentRun('done', report));
   await expect(page.getByRole('region', { name: 'Experiment: Split brain' })).toContainText('app failed');
 });
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Images } from '../../electron/engines/images/images.ts';
-import type { Experiment } from '../../shared/public/experiment.ts';
+import type { ExperimentReport } from '../../shared/public/experiment.ts';
 import { openEngine } from './open-engine.ts';
 import { buildCli, startQuorate } from './quorate.ts';
 import { docker, listEngineObjects } from './run-lab.ts';
@@ -15,7 +15,7 @@ async function runExample(...options: readonly string[]) {
   const { exitCode, stdout, stderr } = await startQuorate([...args, '--ready', 'connected', '--json', ...options])
     .ended;
   if (stdout === '') throw new Error(stderr);
-  const { lab, application } = JSON.parse(stdout) as Experiment;
+  const { lab, application } = JSON.parse(stdout) as ExperimentReport;
   expect(await listEngineObjects(lab)).toEqual([]);
   return { exitCode, outcome: application?.outcome, lastLine: application?.lines.at(-1)?.text };
 }

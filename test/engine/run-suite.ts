@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import type { Experiment } from '../../shared/public/experiment.ts';
+import type { ExperimentReport } from '../../shared/public/experiment.ts';
 import type { Inspection } from '../../shared/public/inspection.ts';
 import { buildCli, quorate, quorateJson, startQuorate, testStateEnvironment } from './quorate.ts';
 import { createTestFolder, docker, getNodeImage, listEngineObjects, startRun } from './run-lab.ts';
@@ -37,7 +37,7 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
       script,
     );
     if (stdout === '') throw new Error(stderr);
-    return { exitCode, stdout, experiment: JSON.parse(stdout) as Experiment };
+    return { exitCode, stdout, experiment: JSON.parse(stdout) as ExperimentReport };
   }
 
   /** Starts a client that runs each line of its input as a command, and returns a function that asks it. */
@@ -89,7 +89,7 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     const runBare = (...command: readonly string[]) => quorate('run', lab, '-n', '--image', bareImage, ...command);
     expect(await runBare('/usr/bin/printenv', 'QUORATE_LAB')).toMatchObject({ exitCode: 0, stdout: `${lab}\n` });
     const missing = await runBare('sh');
-    expect([missing.exitCode === 0, missing.stderr]).toEqual([false, expect.stringMatching(/no such file/i)]);
+    expect([missing.exitCode === 0, missing.stderr]).toEqual([false, expect.stringContaining('app did not start')]);
     await expectNoClient();
   });
 
@@ -249,7 +249,7 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     expect(await quorate('snapshot', 'restore', lab, 'before', '--yes')).toMatchObject({ exitCode: 0 });
     expect(await shell.succeeds('etcdctl put after restore')).toBe(true);
     expect(await quorate('destroy', lab, '--yes')).toMatchObject({ exitCode: 0 });
-    expect((await shell.ended).exitCode).not.toBe(0);
+    expect(await shell.ended).toMatchObject({ exitCode: 137, stderr: expect.stringContaining('killed') as string });
     expect(await listEngineObjects(lab)).toEqual([]);
   });
 }

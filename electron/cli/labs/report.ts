@@ -1,7 +1,11 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import { buildApplicationTable, listApplicationFindings } from '../../../shared/experiment/application-text.ts';
+import {
+  buildApplicationTable,
+  describeOwnClientsVerdict,
+  listApplicationFindings,
+} from '../../../shared/experiment/application-text.ts';
 import type { ApplicationReport } from '../../../shared/model/application.ts';
 import { renderExperimentReport } from '../../../shared/experiment/report-html.ts';
 import {
@@ -9,7 +13,6 @@ import {
   buildFaultTable,
   listExperimentFindings,
   formatExperimentDuration,
-  describeExperimentVerdict,
 } from '../../../shared/experiment/report-text.ts';
 import { toStoredExperiment, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
 import { escapeControlCharacters } from '../../../shared/text/printable.ts';
@@ -88,15 +91,24 @@ const formatWithUpperCaseHeadings = ([headings = [], ...rows]: readonly (readonl
 export function formatExperimentReport(view: ExperimentView): readonly string[] {
   const { id, title, lab, recipe, settings, seed, duration, faults, left: leftoverNotes } = view;
   const context = [recipe, ...settings, ...(seed === undefined ? [] : [`seed ${seed}`])].join(', ');
+  const heading = `${title} on ${lab} (${context}), ${formatExperimentDuration(duration)}, report ${id}`;
+  // The figures of Quorate's own clients would look like the result of a test.
+  if (view.application !== undefined && faults.length === 0 && !view.complete)
+    return [
+      heading,
+      'No fault was injected.',
+      ...leftoverNotes,
+      ...formatApplicationReport(view, view.application),
+    ].map(escapeControlCharacters);
   return [
-    `${title} on ${lab} (${context}), ${formatExperimentDuration(duration)}, report ${id}`,
+    heading,
     ...(faults.length === 0 ? [] : ['', ...formatWithUpperCaseHeadings(buildFaultTable(view))]),
     '',
     ...formatWithUpperCaseHeadings(buildClientTable(view)),
     '',
     ...listExperimentFindings(view),
     ...leftoverNotes,
-    `${describeExperimentVerdict(view)?.replace(/\.$/, '')}.`,
+    `${describeOwnClientsVerdict(view)}.`,
     ...(view.application === undefined ? [] : formatApplicationReport(view, view.application)),
   ].map(escapeControlCharacters);
 }

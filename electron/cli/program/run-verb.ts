@@ -33,7 +33,7 @@ export function addRunVerb(program: Command, runner: CommandRunner): void {
       '--timeout <duration>',
       'with --during, the time to get ready, and to exit after the faults (default: 60s); otherwise the time to exit',
     )
-    .option('--force', "run the experiment even if it would erase data, including your application's")
+    .option('--force', "let the experiment and its repairs erase data, including your application's")
     .option('--html <file>', 'also save the report with its plot as one HTML file')
     .addOption(repeatableOption('--set <key=value>', 'override a setting of the lab file'))
     .option('-n, --no-input', 'do not pass standard input on');

@@ -1,6 +1,6 @@
 import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { applicationTimeoutSeconds, type ApplicationRequest } from '../../../shared/model/application.ts';
+import { applicationTimeoutRange, type ApplicationRequest } from '../../../shared/model/application.ts';
 import type { ExperimentSource } from '../../../shared/model/experiment.ts';
 import { checkStepsWithoutLab } from '../../features/trials/experiment/file/check-steps.ts';
 import { readExperimentSource } from '../../features/trials/experiment/file/sources.ts';
@@ -28,8 +28,6 @@ export interface RunOptions extends ReportOptions, ApprovalOptions {
   /** False after `--no-input`. */
   readonly input: boolean;
 }
-
-const timeoutRange = { unit: 's', ...applicationTimeoutSeconds, allowsFractions: true } as const;
 
 /**
  * Converts the arguments of `quorate run` into the application's request and the experiment, which is null without
@@ -61,7 +59,7 @@ export async function readRunOptions(
     ...(name !== undefined && { name }),
     ...(zone !== undefined && { zone }),
     ...(ready !== undefined && { ready }),
-    ...(timeout !== undefined && { timeoutSeconds: parseOptionAmount('timeout', timeout, timeoutRange) }),
+    ...(timeout !== undefined && { timeoutSeconds: parseOptionAmount('timeout', timeout, applicationTimeoutRange) }),
   };
   const source = await resolveExperimentSource(during, seed);
   if (source !== null) await checkExperiment(cli, source);

@@ -5,6 +5,7 @@ import type { ApplicationReport, ApplicationRequest } from '../../../shared/mode
 import type { ExperimentSource, ExperimentView } from '../../../shared/model/experiment.ts';
 import type { AttachedProcess } from '../../engines/node-access.ts';
 import { pipeToStdin } from '../../engines/nodes/pipe-to-stdin.ts';
+import { needsExplanation } from '../../features/applications/outcome.ts';
 import { readApplicationRequest } from '../../features/applications/read-request.ts';
 import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
@@ -37,6 +38,7 @@ export async function runApplicationCommand(
   const requestedClient = await readApplicationRequest(request);
   if (options.html !== undefined) await assertReportWritable(options.html);
   await requireEngine(cli);
+  if (!isTemporary && cli.recipes.get(target) !== undefined) await refuseRecipeName(cli, target);
   await removeAbandonedRuns(cli);
   // A temporary lab is destroyed anyway, so nothing in it needs protection.
   const runOptions = isTemporary ? ({ ...options, force: true, yes: true } as const) : options;
@@ -52,6 +54,15 @@ export async function runApplicationCommand(
     printNote(cli, 'Cancelled.');
     return interruptedExitCode;
   }
+}
+
+/** @throws LabError 'input/unknown' unless a lab has the name of this recipe */
+async function refuseRecipeName({ engine }: CliContext, name: string): Promise<void> {
+  if ((await engine.list(name)).nodes.length > 0) return;
+  throw new LabError('input/unknown', `${name} is a recipe, and there is no lab of that name.`, {
+    field: 'lab',
+    fix: `Run \`quorate deploy ${name}\` first, or name a lab file with the line \`recipe: ${name}\`.`,
+  });
 }
 
 /** With `--json`, stdout is reserved for the result. */
@@ -79,7 +90,7 @@ async function runAlone(
   const report = application.buildReport();
   if (report === null) throw new LabError('internal', 'The application has not started.');
   if (cli.json) printResult(cli, 'run', { lab, application: report }, () => []);
-  if (report.exitCode === null) printNote(cli, `quorate: ${report.summary}.`);
+  if (needsExplanation(report)) printNote(cli, `quorate: ${report.summary}.`);
   return getExitCode(report);
 }
 

@@ -30,6 +30,8 @@ export interface ClientAccess {
   readonly proxy?: Omit<ClientProxy, 'image'>;
 }
 
-/** Returns the port on which a database's servers accept clients now. Undefined if that is not known. */
-export const findClientPort = async (lab: AccessContext, database: string): Promise<number | undefined> =>
-  (await lab.inspect()).databases.find(({ id }) => id === database)?.ports?.clients;
+/**
+ * Returns the port on which the servers of a lab's first database accept clients now. Undefined if that is not known.
+ */
+export const findClientPort = async (lab: AccessContext): Promise<number | undefined> =>
+  (await lab.inspect()).databases[0]?.ports?.clients;

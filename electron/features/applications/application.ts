@@ -53,7 +53,7 @@ export class Application {
   ) {
     const { spec, request } = planned;
     this.#name = spec.node;
-    this.#mask = createVariableMasker(spec.environment);
+    this.#mask = createVariableMasker(spec.environment, spec.command);
     const isReadyLine = createReadyTest(request.ready ?? '');
     this.#output = new OutputRecorder(this.#mask, (text, at) => {
       if (this.#readyAt === null && isReadyLine(stripVTControlCharacters(text))) this.#markReady(at);
@@ -140,12 +140,14 @@ export class Application {
     const { at: endedAt = null, exitCode = null, outcome = null } = this.#end ?? {};
     const silence = this.#findLongestSilence(endedAt ?? Date.now());
     const wasReady = this.#readyAt !== null;
+    const lines = this.#output.listLines(originAt);
     const facts = {
       name: this.#name,
       exitCode,
       wasReady,
       ready: ready && this.#maskLine(ready),
       timeoutMs: this.timeoutMs,
+      lines,
     };
     return {
       name: this.#name,
@@ -159,7 +161,7 @@ export class Application {
       endedAt: endedAt === null ? null : endedAt - originAt,
       longestSilence: silence && { from: silence.from - originAt, to: silence.to - originAt },
       lineCount: this.#output.lineCount,
-      lines: this.#output.listLines(originAt),
+      lines,
     };
   }
 

@@ -1,5 +1,5 @@
 import { assertNever } from '../../../shared/errors.ts';
-import type { ApplicationOutcome } from '../../../shared/model/application.ts';
+import type { ApplicationOutcome, ApplicationReport } from '../../../shared/model/application.ts';
 
 interface OutcomeFacts {
   readonly name: string;
@@ -8,19 +8,37 @@ interface OutcomeFacts {
   /** The text that means "ready", if the user has named one. */
   readonly ready: string | undefined;
   readonly timeoutMs: number;
+  readonly lines: ApplicationReport['lines'];
 }
+
+/** Matches what the engine's init prints if it cannot start the command: tini 0.19 of Docker, catatonit of Podman. */
+const initFailurePattern = /^(?:\[FATAL tini \(\d+\)\] exec |ERROR \(catatonit:\d+\): failed to exec)/;
+
+/** The exit code after SIGKILL. */
+const killedExitCode = 137;
+
+const hasFailedToStart = (lines: ApplicationReport['lines']): boolean =>
+  lines.length === 1 && initFailurePattern.test(lines[0]?.text ?? '');
+
+/** Whether an application has ended in a way that its own output does not explain. */
+export const needsExplanation = ({ exitCode, lines }: ApplicationReport): boolean =>
+  exitCode === null || exitCode === killedExitCode || hasFailedToStart(lines);
 
 /** States how an application has ended, in a sentence without a full stop. */
 export function summariseOutcome(
   outcome: ApplicationOutcome,
-  { name, exitCode, wasReady, ready = '', timeoutMs }: OutcomeFacts,
+  { name, exitCode, wasReady, ready = '', timeoutMs, lines }: OutcomeFacts,
 ): string {
+  if (exitCode !== null && hasFailedToStart(lines))
+    return `${name} did not start: its image cannot run that program. For a command line, use \`sh -c\``;
   const limit = `${timeoutMs / 1000} s`;
   switch (outcome) {
     case 'passed':
       return `${name} passed: it exited with 0`;
     case 'failed':
-      return `${name} failed: it exited with ${exitCode}`;
+      return exitCode === killedExitCode
+        ? `${name} was killed, e.g. for lack of memory or together with its lab`
+        : `${name} failed: it exited with ${exitCode}`;
     case 'hung':
       return `${name} hung: it did not exit within its time limit of ${limit}`;
     case 'not-ready':

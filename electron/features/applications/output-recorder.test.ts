@@ -35,3 +35,9 @@ test('masks secret variables, the password of a URL and a private key, but not o
   const texts = listTexts('-----BEGIN PRIVATE KEY-----\nMIIEvQ\n-----END PRIVATE KEY-----\nafter');
   expect([texts.join('\n').includes('MIIEvQ'), texts.at(-1)]).toEqual([false, 'after']);
 });
+
+test('masks short names of passwords, and those of the command', () => {
+  const variables = { DB_PASS: 'first', MYSQL_PWD: 'second', BYPASS: 'cache' };
+  const mask = createVariableMasker(variables, ['shop', '--password', 'third', '--token=fourth', '--user', 'fifth']);
+  expect(mask('first second cache third fourth fifth')).toBe('$DB_PASS $MYSQL_PWD cache $PASSWORD $PASSWORD fifth');
+});

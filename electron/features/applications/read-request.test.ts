@@ -27,6 +27,10 @@ test.each([
   await expect(read(changes)).rejects.toMatchObject({ field });
 });
 
+test('names a relative path in the container as the mistake', async () => {
+  await expect(read({ mounts: [`${folder}:data`] })).rejects.toThrow('must begin with a slash');
+});
+
 test('the ready line contains the text, or matches it as a regular expression', () => {
   expect(createReadyTest('listening on \\d+')('now listening on 80')).toBe(true);
   expect(createReadyTest('ready (1)')('ready (1)')).toBe(true);

@@ -63,6 +63,8 @@ async function readMount(text: string): Promise<ClientMount> {
   const folder = resolve(typedFolder);
   const stats = typedFolder === '' ? null : await stat(folder).catch(() => null);
   const options = { field: 'mount', fix: 'Write `FOLDER`, `FOLDER:/PATH` or `FOLDER:/PATH:ro`.' };
+  if (stats === null && /..:/.test(typedFolder))
+    throw new LabError('input/invalid', `In "${text}", the path in the container must begin with a slash.`, options);
   if (stats === null) throw new LabError('input/unknown', `There is no folder "${typedFolder}".`, options);
   if (!stats.isDirectory()) throw new LabError('input/invalid', `${typedFolder} is not a folder.`, options);
   const normalisedPath = posix.resolve(path);

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { LabError } from '../../../shared/errors.ts';
 import type { LogLine } from '../../../shared/model/logs.ts';
 import type { NewLogLines } from '../../core/evidence/logs/node-log-reader.ts';
@@ -32,7 +33,7 @@ export class ClientLogReader {
         node: client.node,
         file: clientLogName,
         level: 'info',
-        text,
+        text: stripVTControlCharacters(text),
       })),
       notes: [],
       completeFrom: newLines.length < maxLines ? null : (newLines[0]?.at ?? null),

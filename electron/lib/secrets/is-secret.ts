@@ -4,8 +4,8 @@
  */
 export const tokenPattern = /(?<![\w+/=-])(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[\w+=-]{40,}(?![\w+/=-])/g;
 
-/** Matches names that suggest a secret, e.g. `token`, `join_token`, `DB_PASSWORD`, `apiKey`. */
-const secretName = /token|secret|passw|passphrase|credential|key$|auth$/i;
+/** Matches names that suggest a secret, e.g. `token`, `join_token`, `DB_PASSWORD`, `MYSQL_PWD`, `apiKey`. */
+const secretName = /token|secret|passw|passphrase|credential|key$|auth$|dsn$|(?:^|_)pass$|_pwd?$/i;
 
 /**
  * Whether an output that a walkthrough saves must not be shown: its name suggests a secret, or it contains a token or a

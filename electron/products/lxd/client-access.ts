@@ -1,4 +1,9 @@
-import { clientFilesFolder, type AccessContext, type ClientAccess } from '../../core/recipes/client-access.ts';
+import {
+  clientFilesFolder,
+  findClientPort,
+  type AccessContext,
+  type ClientAccess,
+} from '../../core/recipes/client-access.ts';
 import { apiPort } from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
 
@@ -9,13 +14,12 @@ import type { LxdDialect } from './dialect.ts';
  */
 export async function describeLxdAccess({ kind, dataFolder }: LxdDialect, lab: AccessContext): Promise<ClientAccess> {
   const readFile = (name: string) => lab.readFile(`${dataFolder}/${name}`);
-  const [view, certificate, key, clusterCertificate] = await Promise.all([
-    lab.inspect(),
+  const [port = apiPort, certificate, key, clusterCertificate] = await Promise.all([
+    findClientPort(lab),
     readFile('server.crt'),
     readFile('server.key'),
     readFile('cluster.crt'),
   ]);
-  const port = view.databases[0]?.ports?.clients ?? apiPort;
   const remotes = lab.members.map(({ node, address }) => ({ node, url: `https://${address}:${port}` }));
   const prefix = kind.toUpperCase();
   const variables = { [`${prefix}_ENDPOINTS`]: remotes.map(({ url }) => url).join(',') };

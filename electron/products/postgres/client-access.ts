@@ -5,17 +5,18 @@ import { appRoleName } from './deploy.ts';
 /** A shell command that prints the password of the clients' role. */
 export const printPasswordCommand = `sed -n 's/.*:${appRoleName}://p' ${clientPasswordFile}`;
 
+/** Prints the node's server sockets in one line, and the password, which a lab that is set up by hand lacks. */
+const printSocketsAndPasswordCommand = `echo /run/postgresql/.s.PGSQL.*[0-9]; [ ! -e ${clientPasswordFile} ] || ${printPasswordCommand}`;
+
 /**
  * Returns the variables of libpq, with which a client tries each server until it finds the primary (PostgreSQL 17,
  * "Environment Variables" and "Specifying Multiple Hosts"), and the same as a URL.
  */
-export async function describePostgresAccess(lab: AccessContext, database: string): Promise<ClientAccess> {
-  const [port = defaultPostgresPort, passwords] = await Promise.all([
-    findClientPort(lab, database),
-    // A lab that is set up by hand has no such file.
-    lab.exec(['sh', '-c', `[ ! -e ${clientPasswordFile} ] || ${printPasswordCommand}`]),
-  ]);
-  const [password = ''] = passwords.split('\n');
+export async function describePostgresAccess(lab: AccessContext): Promise<ClientAccess> {
+  const [sockets = '', password = ''] = (await lab.exec(['sh', '-c', printSocketsAndPasswordCommand])).split('\n');
+  // Observing the whole lab takes as long as starting the application, so the node's only socket spares that.
+  const socketPort = /^\S+\.(\d+)$/.exec(sockets)?.[1];
+  const port = socketPort ?? (await findClientPort(lab)) ?? defaultPostgresPort;
   const hosts = lab.members.map(({ address }) => address);
   const login = password === '' ? appRoleName : `${appRoleName}:${encodeURIComponent(password)}`;
   const servers = hosts.map((host) => `${host}:${port}`).join(',');

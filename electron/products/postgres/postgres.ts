@@ -92,7 +92,7 @@ const describeClients = (lab: string): PostgresClientProfile => ({
  */
 export const postgres = defineRecipe({
   info,
-  describeClientAccess: (lab) => describePostgresAccess(lab, database.id),
+  describeClientAccess: describePostgresAccess,
   image: 'postgres',
   programPattern: /^(?:psql|pg_\w+)$/,
   sql: psql,

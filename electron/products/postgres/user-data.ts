@@ -10,15 +10,25 @@ import { formatWalPosition } from './observe/wal-position.ts';
 import { canaryTable } from './test-client.ts';
 
 /**
- * A script that dumps the roles and all databases, and prints a hash of the dump. Database names are passed in the
- * environment, because on the command line `pg_dump` would take one with `=` for a connection string. The lines
- * `\restrict` and `\unrestrict` are left out, because since PostgreSQL 17.6 they contain a random key.
+ * Prints the position up to which each sequence is in the write-ahead log. A primary logs 32 values ahead, and counts
+ * down `log_cnt`, so only this sum is the same on its standbys (PostgreSQL 17, `nextval_internal` in `sequence.c`).
+ */
+const sequencePositionsQuery = String.raw`SELECT format('SELECT %1$L, last_value + log_cnt::numeric * %2$s, is_called FROM %1$s', seqrelid::regclass, seqincrement)
+  FROM pg_sequence JOIN pg_class ON oid = seqrelid
+  WHERE relpersistence = 'p' OR (relpersistence = 'u' AND NOT pg_is_in_recovery()) ORDER BY 1 \gexec`;
+
+/**
+ * A script that dumps the roles and all databases, and prints a hash of the dump. Its argument is the query for the
+ * sequences, which replaces the dump's calls of `setval`. Database names are passed in the environment, because on the
+ * command line `pg_dump` would take one with `=` for a connection string. The lines `\restrict` and `\unrestrict` are
+ * left out, because since PostgreSQL 17.6 they contain a random key.
  */
 const digestScript = [
   'set -o pipefail',
   `{ pg_dumpall --globals-only && psql -XAt0c 'SELECT datname FROM pg_database WHERE datallowconn ORDER BY 1' |`,
-  `xargs -0 -I{} env PGDATABASE={} pg_dump --create --lock-wait-timeout=5s --exclude-table='*.${canaryTable}'; } |`,
-  String.raw`grep -av '^\\\(un\)\?restrict ' | sha256sum`,
+  `while IFS= read -rd '' name; do PGDATABASE=$name pg_dump --create --lock-wait-timeout=5s --exclude-table='*.${canaryTable}' &&`,
+  'PGDATABASE=$name psql -XAt -v ON_ERROR_STOP=1 <<<"$0" || exit; done; } |',
+  String.raw`grep -avE "^\\\\(un)?restrict |^SELECT pg_catalog\.setval\('.*', -?[0-9]+, (true|false)\);$" | sha256sum`,
 ].join('\n');
 
 /**
@@ -26,7 +36,7 @@ const digestScript = [
  * @throws LabError 'command/*'
  */
 export const computeDataDigest = (operator: Operator, node: string): Promise<string> =>
-  operator.run(asPostgres(node, 'bash', '-c', digestScript));
+  operator.run(asPostgres(node, 'bash', '-c', digestScript, sequencePositionsQuery));
 
 /**
  * Lists the user's tables as `DATABASE/FILE`, the form in which `pg_waldump` names them. The OIDs of user objects start

@@ -11,6 +11,7 @@
   import Findings from '../../results/experiment/findings.svelte';
   import Outcome from '../../results/experiment/outcome.svelte';
   import Plot from '../../results/experiment/plot.svelte';
+  import { resultWords } from '../../results/words.ts';
 
   /**
    * The panel beside the canvas that shows an experiment: its verdict, the counts of writes by result, the findings,
@@ -39,6 +40,8 @@
   const axisDurationMs = $derived(
     isBusy ? (Math.floor(getPlottedDurationMs(view) / axisStepMs) + 1) * axisStepMs : minAxisMs,
   );
+  const applicationWords = resultWords.experiment.application;
+  const latestLineCount = 3;
   const writeResults = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
 </script>
 
@@ -48,6 +51,20 @@
     <div class="result" aria-live="polite">
       {#if view.verdict !== null}<Outcome {view} />{/if}
     </div>
+    {#if view.application !== undefined}
+      {#if view.application.outcome === null}
+        <ol class="latest t12" aria-label={applicationWords.latestLines}>
+          {#each view.application.lines.slice(-latestLineCount) as { stream, text }, index (index)}
+            <li class="cut" class:c-danger={stream === 'stderr'}>{text}</li>
+          {:else}
+            <li class="sub">{applicationWords.noOutput(view.application.name)}</li>
+          {/each}
+        </ol>
+      {:else}
+        <ApplicationFindings {view} application={view.application} />
+      {/if}
+      <b class="own t12">{applicationWords.ownClientsHeading}</b>
+    {/if}
     {#if haveWritesBegun}
       <dl>
         {#each writeResults as result (result)}
@@ -59,7 +76,6 @@
         {/each}
       </dl>
     {/if}
-    {#if view.application?.outcome != null}<ApplicationFindings {view} application={view.application} />{/if}
     <Findings experiment={view} />
     {#if haveWritesBegun}
       <Plot {view} minDurationMs={axisDurationMs} />
@@ -77,6 +93,16 @@
   }
   .result:not(:has(:global(p))) {
     position: absolute;
+  }
+  .latest {
+    height: 54px;
+    font-family: var(--mono);
+    line-height: 18px;
+  }
+  .own {
+    margin-bottom: -8px;
+    padding-top: 8px;
+    border-top: 1px solid var(--line);
   }
   dl {
     display: flex;

@@ -10,7 +10,7 @@
   let { form = $bindable(), errors }: Props = $props();
 
   const words = labWords.test.application;
-  const fields = ['image', 'command', 'ready', 'folder', 'variables'] as const;
+  const fields = ['image', 'command', 'ready', 'timeout', 'folder', 'variables'] as const;
   const id = $props.id();
 </script>
 
@@ -51,17 +51,13 @@
   }
   .fields {
     display: grid;
-    grid-template-columns: repeat(6, minmax(0, 1fr));
+    grid-template-columns: repeat(2, minmax(0, 1fr));
     gap: 6px 12px;
   }
   .field {
     display: grid;
-    grid-column: span 2;
     gap: 2px;
     align-content: start;
-  }
-  .field:nth-child(-n + 2) {
-    grid-column: span 3;
   }
   [type='text'] {
     min-width: 0;

@@ -1,4 +1,5 @@
-import type { ApplicationRequest } from '../../../shared/model/application.ts';
+import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
+import { applicationTimeoutRange, type ApplicationRequest } from '../../../shared/model/application.ts';
 import { parseArguments } from '../../../shared/shell/parse-line.ts';
 import { labWords } from '../words.ts';
 
@@ -11,6 +12,8 @@ export interface ApplicationForm {
   /** Words as in a shell. */
   command: string;
   ready: string;
+  /** A duration, in seconds unless it has a unit. */
+  timeout: string;
   folder: string;
   /** Words as in a shell, each `NAME=VALUE`. */
   variables: string;
@@ -27,6 +30,7 @@ export function parseApplicationForm({
   image,
   command,
   ready,
+  timeout,
   folder,
   variables,
 }: ApplicationForm): ParsedApplicationForm {
@@ -35,23 +39,30 @@ export function parseApplicationForm({
   const areAssignmentsValid = assignments?.every((text) => /^[^\s=]+=/.test(text)) === true;
   // The backend's working folder means nothing to the user of the app.
   const isFolderValid = /^(?:$|[/\\]|[A-Za-z]:[/\\])/.test(folder.trim());
+  const limit = timeout.trim() === '' ? null : parseAmount(timeout, applicationTimeoutRange);
   const errors = {
+    ...(limit !== null && 'reason' in limit && { timeout: words.badTimeout(limit.reason) }),
     ...(argv === null && { command: words.needsShell }),
     ...(!areAssignmentsValid && { variables: words.badVariables }),
     ...(!isFolderValid && { folder: words.relativeFolder }),
   };
-  if (image.trim() === '' || argv === null || !areAssignmentsValid || !isFolderValid) return { request: null, errors };
-  const mounts = folder.trim() === '' ? [] : [folder.trim()];
-  return {
-    request: { image: image.trim(), command: argv, mounts, variables: assignments, ...(ready !== '' && { ready }) },
-    errors,
+  if (image.trim() === '' || argv === null || assignments === null || Object.keys(errors).length > 0)
+    return { request: null, errors };
+  const request = {
+    image: image.trim(),
+    command: argv,
+    mounts: folder.trim() === '' ? [] : [folder.trim()],
+    variables: assignments,
+    ...(ready !== '' && { ready }),
+    ...(limit !== null && 'value' in limit && { timeoutSeconds: limit.value }),
   };
+  return { request, errors };
 }
 
 /** Returns the arguments of the `quorate run` that starts the same experiment. */
 export function formatRunArguments(
   lab: string,
-  { image, command, mounts = [], variables = [], ready }: ApplicationRequest,
+  { image, command, mounts = [], variables = [], ready, timeoutSeconds }: ApplicationRequest,
   experimentArguments: readonly string[],
 ): readonly string[] {
   return [
@@ -60,6 +71,7 @@ export function formatRunArguments(
     ...variables.flatMap((variable) => ['--env', variable]),
     ...experimentArguments,
     ...(ready === undefined ? [] : ['--ready', ready]),
+    ...(timeoutSeconds === undefined ? [] : ['--timeout', `${timeoutSeconds}s`]),
     ...(command.length === 0 ? [] : ['--', ...command]),
   ];
 }

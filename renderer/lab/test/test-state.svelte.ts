@@ -53,6 +53,7 @@ export class TestState {
     image: '',
     command: '',
     ready: '',
+    timeout: '',
     folder: '',
     variables: '',
   });

@@ -1,3 +1,4 @@
+import { applicationTimeoutSeconds } from '../../../shared/model/application.ts';
 import type { DrillFault } from '../../../shared/model/drill.ts';
 import { formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
 
@@ -69,11 +70,13 @@ export const testWords = {
         image: { title: 'Image', placeholder: 'Required' },
         command: { title: 'Command', placeholder: "The image's own" },
         ready: { title: 'Ready after a line with', placeholder: 'Ready at once' },
+        timeout: { title: 'Time to get ready, and to exit', placeholder: `${applicationTimeoutSeconds.default} s` },
         folder: { title: 'Folder to mount at /work', placeholder: 'None' },
         variables: { title: 'More variables', placeholder: 'NAME=VALUE …' },
       },
       needsShell: "This must be one plain command. For anything else, write sh -c '…'.",
       badVariables: 'Write each as NAME=VALUE, with quotes around spaces.',
+      badTimeout: (reason: string) => `It ${reason}.`,
       relativeFolder: 'Write the full path.',
     },
 

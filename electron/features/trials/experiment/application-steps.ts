@@ -1,4 +1,4 @@
-import { toWireError } from '../../../../shared/errors.ts';
+import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { Application } from '../../applications/application.ts';
 import { workStep, type TrialStage } from '../trial-stage.ts';
 import type { Trial } from '../trial.ts';
@@ -45,14 +45,22 @@ export class ApplicationSteps {
     });
   }
 
-  #runWait(id: string, title: string, wait: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+  /** Runs a wait as a step. If the application fails meanwhile, so does the step, but the experiment goes on. */
+  async #runWait(id: string, title: string, wait: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
     const { stage, application } = this;
+    let hasFailed = false;
     const step = workStep(id, title, async (task) => {
       // The view has the application's lines, so it is sent again while they arrive.
       const refreshTimer = setInterval(() => task.notifyChange(), 1000);
       await wait(task.signal).finally(() => clearInterval(refreshTimer));
-      task.note(application.buildReport()?.summary ?? '');
+      const { outcome = null, summary = null } = application.buildReport() ?? {};
+      task.note(summary ?? '');
+      hasFailed = outcome !== null && outcome !== 'passed';
+      if (hasFailed) throw new LabError('command/failed', `${summary}.`);
     });
-    return stage.runSteps([{ ...step, timeout: application.timeoutMs + stepMarginMs }]);
+    await stage.runSteps([{ ...step, timeout: application.timeoutMs + stepMarginMs }]).catch((error: unknown) => {
+      // The report has the outcome.
+      if (!hasFailed) throw error;
+    });
   }
 }

@@ -205,8 +205,7 @@ export class ExperimentRun implements TrialConductor {
     const { lab, rows, clients } = trial;
     // Only recipes with manual failover can have a digester, the function that computes a digest.
     const digester = canEraseData(lab.recipe, this.experiment.steps) ? lab.canary.manualFailover?.digester : undefined;
-    const digest =
-      digester === undefined ? null : await new UserDataChecker(stage, trial, digester).readInitialDigest();
+    const digest = digester === undefined ? null : await new UserDataChecker(stage, trial, digester).readDigest();
     await stage.runStep('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
       await rows.prepareForWrites(task);
       await rows.assertNoOtherTrial(task);

@@ -125,6 +125,7 @@ export class ScheduleStepRunner {
     for (const client of oldPrimaryClients) client.areWritesPaused = true;
     await this.dependencies.disks.heal();
     await failoverDriver.startServers();
+    await this.dependencies.actions.blockOldPrimariesForApplication();
     await stage.runStep('recover', title, async (_task, onCommand) => {
       await this.dependencies.waitUntilSafe();
       await trial.faults.end(onCommand);

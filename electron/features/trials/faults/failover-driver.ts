@@ -61,6 +61,7 @@ export class FailoverDriver {
     if (!trial.record.hasBegun) return true;
     const areDisksHealed = await attempt('Not all disks were healed', () => this.disks.heal());
     await attempt('A server did not start', () => this.startServers());
+    await attempt('An old primary kept accepting writes', () => this.actions.blockOldPrimariesForApplication());
     const areFaultsEnded = await stage.workOnNodes({ kind: 'return', nodes: trial.record.broken }, async () => {
       const areEnded = await attempt('Not all faults were ended', async () => {
         await stage.runStep('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));

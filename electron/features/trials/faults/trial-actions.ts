@@ -55,8 +55,9 @@ export class TrialActions {
     const hasOwnGuard = actionInfo !== undefined && hasForceParameter(actionInfo);
     const overwritesReplicas = lab.canary.manualFailover?.replicaOverwritingActionIds.includes(input.action) === true;
     if (!hasOwnGuard && !overwritesReplicas) return this.runWithoutDataCheck(input);
-    // With the user's consent nothing is compared, so there is no need to keep the data from changing.
-    const needsWriteBlock = hasOwnGuard && !this.hasUserConsent && demotesOldPrimary(actionInfo);
+    // With the user's consent nothing is compared, so the data only has to stay unchanged for an application's sake.
+    const mayChange = this.hasUserConsent && this.trial.record.hasApplication !== true;
+    const needsWriteBlock = hasOwnGuard && !mayChange && demotesOldPrimary(actionInfo);
     const unblockSteps = needsWriteBlock ? await this.#blockWrites(input.node) : [];
     try {
       await this.#runChecked(input, hasOwnGuard, replacedReplicas);
@@ -66,6 +67,18 @@ export class TrialActions {
       await catchFailureMessage(this.stage.runSteps(unblockSteps, uncancellable));
       throw error;
     }
+  }
+
+  /**
+   * Makes the old primaries refuse writes before an application can reach them again, as an administrator would. The
+   * repair would otherwise lose the writes that they acknowledge until it begins.
+   * @throws LabError 'command/*'
+   */
+  async blockOldPrimariesForApplication(): Promise<void> {
+    const { stage, trial } = this;
+    if (trial.record.hasApplication !== true || trial.record.leaders.length < 2) return;
+    const view = await stage.inspectLab();
+    for (const node of trial.listLeaders(view)) if (node !== trial.findLeader(view)) await this.#blockWrites(node);
   }
 
   /**
@@ -120,8 +133,10 @@ export class TrialActions {
     const { title, steps } = await this.planAction(input);
     const { node = null } = input;
     // The record lists each node that the trial may have promoted. In a split brain, the latest of them keeps its data.
-    if (node !== null && input.action === trial.lab.canary.manualFailover?.promoteActionId)
+    if (node !== null && input.action === trial.lab.canary.manualFailover?.promoteActionId) {
+      await this.#renewDigest(node);
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
+    }
     const actionInfo = trial.lab.recipe.info.actions.find(({ id }) => id === input.action);
     await stage.workOnNodes(actionInfo && getActionWork(actionInfo, node), () =>
       trial.timeline.recordAction(title, node, () => stage.runSteps(steps, uncancellable)),
@@ -129,6 +144,18 @@ export class TrialActions {
     // A step of the kind `nodes` creates containers, e.g. to replace a member.
     const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
     if (hasCreatedContainers) await trial.trackReplacedContainers();
+  }
+
+  /**
+   * An application keeps writing until the fault, which outdates the initial digest. What a standby has at its
+   * promotion survives, so an old primary with the same digest has nothing of its own.
+   */
+  async #renewDigest(standby: string): Promise<void> {
+    const { stage, trial } = this;
+    const digester = trial.lab.canary.manualFailover?.digester;
+    if (digester === undefined || this.hasUserConsent || trial.record.hasApplication !== true) return;
+    const digest = await new UserDataChecker(stage, trial, digester).readDigest(standby);
+    if (digest !== null) await trial.updateRecord({ digest });
   }
 
   /** Returns why the action may erase the user's data, or null if only test rows are at risk. */

@@ -19,16 +19,15 @@ export class UserDataChecker {
   ) {}
 
   /**
-   * Returns the digest of the user's data on the initial leader, or null if it is unreadable. The other nodes have the
-   * same digest only once they have caught up with that leader.
+   * Returns the digest of the user's data on a node, or null if it is unreadable.
+   * @param node default: the initial leader. The other nodes have the same digest only once they have caught up with it
    */
-  async readInitialDigest(): Promise<string | null> {
-    const [leader = ''] = this.trial.record.leaders;
+  async readDigest(node = this.trial.record.leaders[0] ?? ''): Promise<string | null> {
     let digest: string | null = null;
     // The returned text is shown as the step's note.
     const takeDigest = async (operator: Operator) => {
-      digest = await tryReadDigest(this.digester, operator, leader);
-      return digest === null ? `${leader} cannot be read.` : '';
+      digest = await tryReadDigest(this.digester, operator, node);
+      return digest === null ? `${node} cannot be read.` : '';
     };
     await this.stage.runSteps([procedureStep('own-data', "Take a digest of the lab's own data", takeDigest)]);
     return digest;
