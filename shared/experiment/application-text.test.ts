@@ -29,7 +29,7 @@ test.each([
 });
 
 test('says that an application left before the schedule had ended', () => {
-  expect(listFindings([], { outcome: 'passed', endedAt: 9000, longestSilence: null })).toEqual([
+  expect(listFindings([], { outcome: 'failed', endedAt: 9000, longestSilence: null })).toEqual([
     expect.stringContaining('app exited at 9.00 s, so its verdict says nothing about the end of the faults.'),
   ]);
 });
@@ -52,4 +52,12 @@ test('a shortened timeline keeps the first error, and the first line after the e
   expect(rows.filter(({ source }) => source.startsWith('std')).map(({ text }) => Number(text))).toEqual([
     0, 29, 30, 59, 60, 87, 88, 89,
   ]);
+});
+
+test.each([
+  [{ longestSilence: { from: 3000, to: 70_000 } }, /kept writing until the schedule ended/],
+  [{ outcome: 'not-ready', lineCount: 0, lines: [] }, /may buffer its output/],
+  [{ outcome: 'passed', longestSilence: null }, /no fault/],
+] as const)('explains %j', (changes, expected) => {
+  expect(listFindings([], changes)).toEqual([expect.stringMatching(expected)]);
 });

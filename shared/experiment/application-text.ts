@@ -48,6 +48,10 @@ export function listApplicationFindings(view: ExperimentFacts, application: Appl
   return [
     ...describeSilence(view, application),
     ...(hasLeftEarly ? [describeEarlyExit(view, name, endedAt)] : []),
+    ...(outcome === 'not-ready' && lineCount === 0
+      ? [`${name} printed nothing at all. It may buffer its output, as Python does without \`-u\`.`]
+      : []),
+    ...(outcome === 'passed' && view.faults.length === 0 ? ['The schedule has injected no fault.'] : []),
     ...(outcome === 'hung'
       ? [`The standard input of ${name} was closed when the faults had ended, which asks it to exit.`]
       : []),
@@ -76,7 +80,8 @@ function describeSilence({ gaps, duration }: ExperimentFacts, application: Appli
   const comparedUntil = Math.min(to, duration);
   if (comparedUntil - from <= minSilenceMs) return [sentence];
   const lastGap = listOutages(gaps).findLast((gap) => gap.from < comparedUntil && gap.to > from);
-  if (lastGap === undefined) return [`${sentence} Quorate's own clients kept writing meanwhile.`];
+  const period = to - duration > minSilenceMs ? 'until the schedule ended' : 'meanwhile';
+  if (lastGap === undefined) return [`${sentence} Quorate's own clients kept writing ${period}.`];
   const gapStart = lastGap.from - from > minSilenceMs ? `from ${formatExperimentTime(lastGap.from)}` : 'either';
   if (lastGap.to >= comparedUntil) return [`${sentence} Quorate's own clients could not write ${gapStart}.`];
   const lead = formatExperimentDuration(to - lastGap.to);
@@ -151,7 +156,13 @@ export function buildApplicationTable(
   ...[view, application, contextLines]: Parameters<typeof buildApplicationTimeline>
 ): readonly (readonly string[])[] {
   const { name } = application;
-  const sourceNames = { fault: 'fault', cluster: 'cluster', application: '', stdout: name, stderr: `${name} (stderr)` };
+  const sourceNames = {
+    fault: 'Quorate',
+    cluster: 'cluster',
+    application: '',
+    stdout: name,
+    stderr: `${name} (stderr)`,
+  };
   const rows = buildApplicationTimeline(view, application, contextLines).map(({ ms, source, text }) =>
     source === 'omitted' ? ['', '', `(${text})`] : [formatExperimentTime(ms), sourceNames[source], text],
   );

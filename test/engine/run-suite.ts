@@ -1,10 +1,11 @@
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { ExperimentReport } from '../../shared/public/experiment.ts';
 import type { Inspection } from '../../shared/public/inspection.ts';
-import { buildCli, quorate, quorateJson, startQuorate, testStateEnvironment } from './quorate.ts';
+import { buildCli, cli, quorate, quorateJson, startQuorate, testStateEnvironment } from './quorate.ts';
 import { createTestFolder, docker, getNodeImage, listEngineObjects, startRun } from './run-lab.ts';
 import { until } from './until.ts';
 
@@ -164,6 +165,13 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     const shell = await startShell();
     shell.child.kill('SIGINT');
     expect(await shell.ended).toMatchObject({ exitCode: 130 });
+    await expectNoClient();
+  });
+
+  test('a reader that goes away during a flood ends the run', long, async () => {
+    const line = 'set -o pipefail; "$0" "$1" run "$2" -n --image "$3" yes | head -n 1; echo "$?"';
+    const { stdout } = await promisify(execFile)('bash', ['-c', line, process.execPath, cli, lab, image]);
+    expect(stdout).toBe('y\n130\n');
     await expectNoClient();
   });
 

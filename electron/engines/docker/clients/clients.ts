@@ -34,6 +34,9 @@ interface DockerClientsDependencies extends Pick<NodeAccess, 'exec'> {
 
 /** The `EngineClients` of Docker and Podman. */
 export class DockerClients implements EngineClients {
+  /** Closes the streams of an application that this process has started. The key is `LAB/NODE`. */
+  readonly #detachByClient = new Map<string, () => void>();
+
   constructor(private readonly dependencies: DockerClientsDependencies) {}
 
   async check({ image, mounts }: Pick<ClientSpec, 'image' | 'mounts'>): Promise<void> {
@@ -87,6 +90,9 @@ export class DockerClients implements EngineClients {
 
   async remove({ id, lab, node }: FoundNode): Promise<void> {
     const { api, links } = this.dependencies;
+    // The engine does not remove a container while its output waits for a slow reader.
+    this.#detachByClient.get(`${lab}/${node}`)?.();
+    this.#detachByClient.delete(`${lab}/${node}`);
     await links.releaseNode(id, /* keepsFaults */ false);
     // Otherwise the next client with this name or address would inherit the faults. They go before the container, which
     // lets a later run complete the removal if this process is killed.
@@ -117,7 +123,7 @@ export class DockerClients implements EngineClients {
     return started[0] as AttachedProcess;
   }
 
-  async #startApplication(id: string, { files, mounts, node }: ClientSpec): Promise<AttachedProcess> {
+  async #startApplication(id: string, { files, mounts, lab, node }: ClientSpec): Promise<AttachedProcess> {
     const { api, kind } = this.dependencies;
     if (kind === 'podman') await assertMountsAreShared(api, id, mounts);
     if (files.length > 0)
@@ -126,7 +132,9 @@ export class DockerClients implements EngineClients {
         id,
         files.map((file) => ({ ...file, mode: 0o644 })),
       );
-    return (await startAttachedContainer(api, id, `start ${node}`, { isKeptOnFailure: true })).attached;
+    const { attached, detach } = await startAttachedContainer(api, id, `start ${node}`, { isKeptOnFailure: true });
+    this.#detachByClient.set(`${lab}/${node}`, detach);
+    return attached;
   }
 
   async #waitForProxy(client: FoundNode, { title, readyCommand }: ClientProxy, signal: AbortSignal): Promise<void> {
