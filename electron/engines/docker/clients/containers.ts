@@ -83,6 +83,8 @@ function buildApplicationPart(spec: ClientSpec, engineKind: EngineKind): Contain
     OpenStdin: true,
     StdinOnce: true,
     AttachStdin: true,
+    // Podman removes a container with this signal. After SIGTERM, the application could exit with 0, and seem to pass.
+    StopSignal: 'SIGKILL',
     HostConfig: {
       Init: true,
       SecurityOpt: ['no-new-privileges'],
