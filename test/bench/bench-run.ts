@@ -1,8 +1,11 @@
 import { quorate, run, timed, withLab } from './commands.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 
-/** The first two run one script for the variables, and the last observes its whole lab for them. */
-const recipes = ['postgres', 'etcd', 'ovn-raft'];
+/**
+ * One recipe for each way in which the variables are read: by a script, from a node's processes, from those and its
+ * certificates, and by an inspection of the whole lab.
+ */
+const recipes = ['postgres', 'etcd', 'ovn-raft', 'lxd', 'ovn-active-backup'];
 
 /** `quorate run LAB -- true`, compared with `docker run` on the same network plus the start of Quorate. */
 export async function benchRun(): Promise<Result[]> {

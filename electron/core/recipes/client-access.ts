@@ -1,6 +1,9 @@
+import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { ClientProxy, ClientSpec } from '../../engines/clients.ts';
+import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
+import { readRunningPrograms, type RunningPrograms } from '../observers/running-programs.ts';
 
 /** The folder of a client node that has the certificates and other files for its drivers. */
 export const clientFilesFolder = '/quorate';
@@ -10,9 +13,15 @@ export interface AccessContext {
   readonly request: LabRequest;
   /** All members with their addresses in the first network, whether they run or not. */
   readonly members: readonly { readonly node: string; readonly address: string }[];
-  /** The running member in which `exec` and `readFile` work. */
+  /** The running member in which `sockets`, `exec` and `readFile` work. */
   readonly node: string;
-  /** Observes the lab, e.g. for the ports on which its servers listen now. */
+  /** The address of `node`. */
+  readonly address: string;
+  readonly sockets: NodeSockets;
+  /**
+   * Observes the lab, e.g. for the ports on which its servers listen now. That takes about as long as starting the
+   * application, so use it only if `node` alone does not tell.
+   */
   inspect(): Promise<LabView>;
   /** Runs a command, and returns its output. @throws LabError 'command/*' unless it exits with 0 */
   exec(argv: readonly string[], environment?: Readonly<Record<string, string>>): Promise<string>;
@@ -35,3 +44,12 @@ export interface ClientAccess {
  */
 export const findClientPort = async (lab: AccessContext): Promise<number | undefined> =>
   (await lab.inspect()).databases[0]?.ports?.clients;
+
+const programsTimeoutMs = 5000;
+
+/** Reads what runs and listens in `lab.node`. Returns null if it does not respond; an inspection asks all members. */
+export const readMemberPrograms = (lab: AccessContext): Promise<RunningPrograms | null> =>
+  readRunningPrograms(lab.sockets, programsTimeoutMs).catch((error: unknown) => {
+    if (error instanceof LabError) return null;
+    throw error;
+  });

@@ -2,12 +2,14 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { isNodeDisconnected } from '../../core/labs/lab-view.ts';
-import type { ClientAccess } from '../../core/recipes/client-access.ts';
+import type { AccessContext, ClientAccess } from '../../core/recipes/client-access.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { getAuxiliaryRole } from '../../engines/labels.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { findNodeAddress } from '../../engines/nodes/addresses.ts';
+import { NodeSockets } from '../../engines/nodes/node-sockets.ts';
+import { readNodeFile } from '../../engines/nodes/read-file.ts';
 
 const commandTimeoutMs = 30_000;
 
@@ -25,7 +27,7 @@ export interface ApplicationLab {
  * @throws LabError 'input/invalid' if no member runs | 'command/*' | 'source/*'
  */
 export async function readClientAccess(
-  engine: Pick<NodeAccess, 'exec' | 'copyFrom'>,
+  engine: Pick<NodeAccess, 'exec' | 'attach' | 'copyFrom'>,
   { request, recipe, resources, inspect }: ApplicationLab,
 ): Promise<ClientAccess> {
   const memberNodes = resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null);
@@ -38,12 +40,17 @@ export async function readClientAccess(
     });
   const networkRole = recipe.networks(request)[0]?.role ?? '';
   const members = memberNodes.map((node) => ({ node: node.node, address: findNodeAddress(node, networkRole) ?? '' }));
-  const access = await recipe.describeClientAccess?.({
+  const sockets = new NodeSockets(engine, source.id);
+  const context: AccessContext = {
     request,
     members,
     node: source.node,
+    address: findNodeAddress(source, networkRole) ?? '',
+    sockets,
     inspect,
-    readFile: (path) => engine.copyFrom(source.id, path),
+    // The engine is slower than the relay, but can also read a file that the node's root user may not.
+    readFile: (path) =>
+      readNodeFile(sockets, `file:${path}`, commandTimeoutMs).catch(() => engine.copyFrom(source.id, path)),
     exec: async (argv, environment = {}) => {
       const result = await engine.exec(source.id, argv, { timeoutMs: commandTimeoutMs, environment });
       if (result.exitCode === 0) return result.stdout;
@@ -52,7 +59,8 @@ export async function readClientAccess(
         detail: result.stderr,
       });
     },
-  });
+  };
+  const access = await recipe.describeClientAccess?.(context).finally(() => sockets.close());
   const commonVariables = {
     QUORATE_LAB: request.name,
     QUORATE_ADDRESSES: members.map(({ address }) => address).join(','),

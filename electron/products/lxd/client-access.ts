@@ -1,6 +1,8 @@
+import { findPrograms, isListeningAt, listListenersOf } from '../../core/observers/running-programs.ts';
 import {
   clientFilesFolder,
   findClientPort,
+  readMemberPrograms,
   type AccessContext,
   type ClientAccess,
 } from '../../core/recipes/client-access.ts';
@@ -12,10 +14,11 @@ import type { LxdDialect } from './dialect.ts';
  * client uses a member's own certificate, which the cluster trusts already, so that nothing is added to the trust
  * store.
  */
-export async function describeLxdAccess({ kind, dataFolder }: LxdDialect, lab: AccessContext): Promise<ClientAccess> {
+export async function describeLxdAccess(dialect: LxdDialect, lab: AccessContext): Promise<ClientAccess> {
+  const { kind, dataFolder } = dialect;
   const readFile = (name: string) => lab.readFile(`${dataFolder}/${name}`);
   const [port = apiPort, certificate, key, clusterCertificate] = await Promise.all([
-    findClientPort(lab),
+    findApiPort(dialect, lab),
     readFile('server.crt'),
     readFile('server.key'),
     readFile('cluster.crt'),
@@ -42,4 +45,12 @@ export async function describeLxdAccess({ kind, dataFolder }: LxdDialect, lab: A
       ...remotes.map(({ node }) => ({ path: `${folder}/servercerts/${node}.crt`, content: clusterCertificate })),
     ],
   };
+}
+
+/** A daemon with several ports may keep some of them for its peers or its metrics, so the lab is observed then. */
+async function findApiPort({ daemonProcessName }: LxdDialect, lab: AccessContext): Promise<number | undefined> {
+  const running = await readMemberPrograms(lab);
+  const listeners = running && findPrograms(running, daemonProcessName).flatMap((one) => listListenersOf(running, one));
+  const [port, otherPort] = new Set(listeners?.flatMap((one) => (isListeningAt(one, lab.address) ? one.port : [])));
+  return port !== undefined && otherPort === undefined ? port : findClientPort(lab);
 }

@@ -14,7 +14,6 @@ const printSocketsAndPasswordCommand = `echo /run/postgresql/.s.PGSQL.*[0-9]; [ 
  */
 export async function describePostgresAccess(lab: AccessContext): Promise<ClientAccess> {
   const [sockets = '', password = ''] = (await lab.exec(['sh', '-c', printSocketsAndPasswordCommand])).split('\n');
-  // Observing the whole lab takes as long as starting the application, so the node's only socket spares that.
   const socketPort = /^\S+\.(\d+)$/.exec(sockets)?.[1];
   const port = socketPort ?? (await findClientPort(lab)) ?? defaultPostgresPort;
   const hosts = lab.members.map(({ address }) => address);

@@ -119,7 +119,7 @@ const canary: CanarySpec = {
  */
 export const ovnRaft = defineRecipe({
   info,
-  describeClientAccess: describeOvnAccess,
+  describeClientAccess: (lab) => describeOvnAccess(lab, { raftDatabases: ovnSources.databases }),
   image: 'ovn',
   programPattern: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,

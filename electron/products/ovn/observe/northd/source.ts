@@ -91,12 +91,14 @@ export class NorthdSource extends PolledSource {
  * @param argv its command line
  */
 export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
-  // If an option is repeated, the last one wins.
-  const parseRemotes = (option: string) => splitRemotes(listOptionValues(argv, option).at(-1));
   const inactiveRole = status.endsWith('paused') ? 'paused' : 'standby';
   return {
     role: status.endsWith('active') ? 'active' : inactiveRole,
     isConnectedTo: { nb: nb === 'connected', sb: sb === 'connected' },
-    remotes: { nb: parseRemotes('--ovnnb-db'), sb: parseRemotes('--ovnsb-db') },
+    remotes: { nb: parseNorthdRemotes(argv, 'nb'), sb: parseNorthdRemotes(argv, 'sb') },
   };
 }
+
+/** Reads the remotes of a database from northd's command line. If its option is repeated, the last one wins. */
+export const parseNorthdRemotes = (argv: readonly string[], id: string): readonly string[] =>
+  splitRemotes(listOptionValues(argv, `--ovn${id}-db`).at(-1));
