@@ -53,3 +53,11 @@ it.each([
   const steps = [step('nodes', nodes), step('settled', wait)];
   expect((await follow({ kind: 'restore-snapshot', state: 'cancelled', steps })).error.message).toContain(text);
 });
+
+it('says why a step has failed in a run that goes on after it, and only once in any other run', async () => {
+  const error = { code: 'step/timeout', message: 'node-1 has not rejoined within 60 s.' };
+  const steps = [{ ...step('rejoin', 'failed'), error }];
+  const trial = { kind: 'experiment', state: 'done', addsSteps: true, steps };
+  expect((await follow(trial)).printed).toContain(`✗ 1 rejoin\n    ${error.message}`);
+  expect((await follow({ kind: 'action', state: 'kept', steps, error })).printed.match(/rejoined/g)).toHaveLength(1);
+});

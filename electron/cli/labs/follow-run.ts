@@ -142,6 +142,8 @@ function createProgressReporter(cli: CliContext): Reporter {
       if (reportedStates.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
       reportedStates.set(step.id, step.state);
       for (const line of formatStep(step, formatStepPosition(run, index))) printNote(cli, line);
+      // A run that adds steps can go on after a failure, so its own error may never tell this reason.
+      if (run.addsSteps && step.state === 'failed' && step.error) printNote(cli, `    ${step.error.message}`);
     }
     const runningIndex = run.steps.findIndex((step) => step.state === 'running');
     const runningStep = run.steps[runningIndex];
