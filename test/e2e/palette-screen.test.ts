@@ -46,6 +46,7 @@ test('the palette selects what is meant, in this lab', async ({ page }) => {
     ['terminal node-3', /^Open a shell on node-3/],
     ['terminal', /^Open a shell on node-1/],
     ['failover', /^Drill/],
+    ['application failover', /^Test my application/],
     ['kill primary', /^Kill node-1…/],
     ['kill leader', /^Kill node-1…\s*node-1, leads OVN NB/],
     ['kill sb leader', /^Kill node-3…\s*node-3, leads OVN SB/],

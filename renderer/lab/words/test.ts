@@ -62,8 +62,8 @@ export const testWords = {
     },
 
     application: {
-      paletteTitle: 'Test my application during a failover…',
-      searchKeywords: 'quorate run, client, driver, container, image',
+      paletteTitle: 'Test my application during an experiment…',
+      searchKeywords: 'quorate run, client, driver, container, image, failover',
       checkbox: 'Run my application meanwhile.',
       note: 'Its exit code is the verdict. Its input is closed when the faults have ended.',
       fields: {
