@@ -3,9 +3,9 @@ import { compare, roundsOr, type Result } from './measure.ts';
 
 /**
  * One recipe for each way in which the variables are read: by a script, from a node's processes, from those and its
- * certificates, and by an inspection of the whole lab.
+ * certificates, and from all servers, with and without a shared address.
  */
-const recipes = ['postgres', 'etcd', 'ovn-raft', 'lxd', 'ovn-active-backup'];
+const recipes = ['postgres', 'etcd', 'ovn-raft', 'lxd', 'ovn-active-backup', 'ovn-pacemaker'];
 
 /** `quorate run LAB -- true`, compared with `docker run` on the same network plus the start of Quorate. */
 export async function benchRun(): Promise<Result[]> {

@@ -18,9 +18,11 @@ export interface AccessContext {
   /** The address of `node`. */
   readonly address: string;
   readonly sockets: NodeSockets;
+  /** The sockets of each running member, by its address. */
+  readonly socketsByAddress: ReadonlyMap<string, NodeSockets>;
   /**
    * Observes the lab, e.g. for the ports on which its servers listen now. That takes about as long as starting the
-   * application, so use it only if `node` alone does not tell.
+   * application, so use it only if a direct question to the servers does not tell.
    */
   inspect(): Promise<LabView>;
   /** Runs a command, and returns its output. @throws LabError 'command/*' unless it exits with 0 */

@@ -41,12 +41,17 @@ export async function readClientAccess(
   const networkRole = recipe.networks(request)[0]?.role ?? '';
   const members = memberNodes.map((node) => ({ node: node.node, address: findNodeAddress(node, networkRole) ?? '' }));
   const sockets = new NodeSockets(engine, source.id);
+  const connections = runningNodes.map(
+    (node) =>
+      [findNodeAddress(node, networkRole) ?? '', node === source ? sockets : new NodeSockets(engine, node.id)] as const,
+  );
   const context: AccessContext = {
     request,
     members,
     node: source.node,
     address: findNodeAddress(source, networkRole) ?? '',
     sockets,
+    socketsByAddress: new Map(connections),
     inspect,
     // The engine is slower than the relay, but can also read a file that the node's root user may not.
     readFile: (path) =>
@@ -60,7 +65,9 @@ export async function readClientAccess(
       });
     },
   };
-  const access = await recipe.describeClientAccess?.(context).finally(() => sockets.close());
+  const access = await recipe.describeClientAccess?.(context).finally(() => {
+    for (const [, nodeSockets] of connections) nodeSockets.close();
+  });
   const commonVariables = {
     QUORATE_LAB: request.name,
     QUORATE_ADDRESSES: members.map(({ address }) => address).join(','),

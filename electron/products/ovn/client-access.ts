@@ -10,6 +10,7 @@ import {
   type AccessContext,
   type ClientAccess,
 } from '../../core/recipes/client-access.ts';
+import { readAgreedUpstream, type ActiveServerRoute } from './client/agreed-upstream.ts';
 import { readListeners, type OvsdbListeners } from './client/listeners.ts';
 import { getNodeTlsFiles, type TlsFiles } from './client/tls-files.ts';
 import { northbound, southbound } from './info.ts';
@@ -25,8 +26,9 @@ const copiedTlsFiles: TlsFiles = {
 
 /** What differs between the recipes of OVN. */
 interface OvnAccessOptions {
-  /** Set if the databases are Raft clusters, whose clients are configured with every server. */
-  readonly raftDatabases?: readonly ObservedOvnDatabase[];
+  readonly databases: readonly ObservedOvnDatabase[];
+  /** The clients of a Raft cluster are configured with every server. */
+  readonly route: 'every-server' | ActiveServerRoute;
   /** The paths of a client's certificate and its other files in the node. */
   readonly tls?: TlsFiles;
 }
@@ -38,12 +40,18 @@ interface OvnAccessOptions {
  */
 export async function describeOvnAccess(
   lab: AccessContext,
-  { raftDatabases, tls = getNodeTlsFiles(lab.node) }: OvnAccessOptions = {},
+  { databases, route, tls = getNodeTlsFiles(lab.node) }: OvnAccessOptions,
 ): Promise<ClientAccess> {
-  const running = raftDatabases === undefined ? null : await readMemberPrograms(lab);
+  const running = route === 'every-server' ? await readMemberPrograms(lab) : null;
+  const readAgreedRemotes = async (server: ObservedOvnDatabase) => {
+    if (route === 'every-server')
+      return running && findAgreedRemotes(lab, server.id, running, await readListeners(lab.sockets, server));
+    const upstream = await readAgreedUpstream(lab, server, route);
+    return upstream === null ? null : [upstream];
+  };
   const readVariable = async ({ id }: DatabaseInfo) => {
-    const server = raftDatabases?.find((one) => one.id === id);
-    const agreed = running && server && findAgreedRemotes(lab, id, running, await readListeners(lab.sockets, server));
+    const server = databases.find((one) => one.id === id);
+    const agreed = server && (await readAgreedRemotes(server));
     const addresses = agreed ?? listObservedRemotes(await lab.inspect(), id, lab.members);
     return addresses.length === 0 ? [] : [[`OVN_${id.toUpperCase()}_DB`, addresses.join(',')] as const];
   };

@@ -108,7 +108,7 @@ const sources: OvnSources = {
  */
 export const ovnActiveBackup = defineRecipe({
   info,
-  describeClientAccess: describeOvnAccess,
+  describeClientAccess: (lab) => describeOvnAccess(lab, { databases: sources.databases, route: 'own-address' }),
   image: 'ovn-active-backup',
   logs: centralLogs,
   listKnownPorts: () => ovnPorts(),

@@ -1,10 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { readUuidColumn, readStringColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
-import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
 import { parseTransactResults, getSelectedRows } from './canary-rows.ts';
+import { requestLocally } from './local-request.ts';
 
 /** The addresses on which an OVSDB server is configured to listen. */
 export interface OvsdbListeners {
@@ -23,8 +22,6 @@ export interface OvsdbListeners {
   }[];
 }
 
-const requestTimeoutMs = 2000;
-
 /**
  * Queries a server's listener settings through the Unix sockets on its own node.
  * @returns null if the server does not respond
@@ -33,16 +30,13 @@ export async function readListeners(
   sockets: NodeSockets,
   database: ObservedOvnDatabase,
 ): Promise<OvsdbListeners | null> {
-  const request = async (socket: string, method: string, params: Json) => {
-    const stream = sockets.open(socket);
-    const session = new JsonRpcSession(socket, stream, nodeTimers);
-    stream.onAbsent(() => session.close());
-    return session.call(method, params, requestTimeoutMs * sockets.timeoutFactor).finally(() => session.close());
-  };
   try {
     const [remotesResponse, selectResponse] = await Promise.all([
-      request(database.controlSocket, 'ovsdb-server/list-remotes', []),
-      request(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
+      requestLocally(sockets, database.controlSocket, 'ovsdb-server/list-remotes'),
+      requestLocally(sockets, database.socket, 'transact', [
+        database.name,
+        { op: 'select', table: 'Connection', where: [] },
+      ]),
     ]);
     const rows: readonly OvsdbRow[] = getSelectedRows(parseTransactResults(selectResponse)[0]);
     return {

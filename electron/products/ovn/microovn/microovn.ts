@@ -223,7 +223,8 @@ const canary: CanarySpec = {
 /** The recipe `microovn`: a MicroOVN cluster that is set up and resized with MicroOVN's own commands. */
 export const microovn = defineRecipe({
   info,
-  describeClientAccess: (lab) => describeOvnAccess(lab, { raftDatabases: sources.databases, tls: clientTlsFiles }),
+  describeClientAccess: (lab) =>
+    describeOvnAccess(lab, { databases: sources.databases, route: 'every-server', tls: clientTlsFiles }),
   image: 'microovn',
   programPattern: /^micro(?:ovn|cloud)/,
   logs,

@@ -2,7 +2,7 @@ import { corosyncMembership } from './observe/membership.ts';
 import { observeWith } from '../../../core/observers/life-cycle.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { waitForExitCommand } from '../../../core/recipes/commands.ts';
-import { northbound, ovnNetworks, southbound, toOvnSubnets } from '../info.ts';
+import { northbound, ovnNetworks, ovnSources, southbound, toOvnSubnets } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
@@ -115,7 +115,7 @@ const canary: CanarySpec = {
  */
 export const ovnPacemaker = defineRecipe({
   info,
-  describeClientAccess: describeOvnAccess,
+  describeClientAccess: (lab) => describeOvnAccess(lab, { databases: ovnSources.databases, route: 'shared-address' }),
   image: 'pacemaker',
   // The product's programs, by which walkthroughs tell commands from prose.
   programPattern: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,

@@ -119,7 +119,7 @@ const canary: CanarySpec = {
  */
 export const ovnRaft = defineRecipe({
   info,
-  describeClientAccess: (lab) => describeOvnAccess(lab, { raftDatabases: ovnSources.databases }),
+  describeClientAccess: (lab) => describeOvnAccess(lab, { databases: ovnSources.databases, route: 'every-server' }),
   image: 'ovn',
   programPattern: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,
