@@ -5,9 +5,12 @@
 import { join } from 'node:path';
 import { exitOnSetupError, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
+import { qemu, wordsOf } from './test-parts.mjs';
 
 try {
-  await setUp({ packages: ['chromium-headless-shell'], engine: 'docker' });
+  const parts = process.argv.slice(2);
+  const needsQemu = parts.length === 0 || parts.includes('machines');
+  await setUp({ packages: ['chromium-headless-shell', ...(needsQemu ? wordsOf(qemu) : [])], engine: 'docker' });
   const { build } = await import('esbuild');
   await build({
     absWorkingDir: root,
@@ -25,7 +28,6 @@ try {
     logLevel: 'warning',
   });
   const runBench = (...args) => runInTerminal(process.execPath, [join(root, 'dist', 'bench.js'), ...args]);
-  const parts = process.argv.slice(2);
   // Check the names of the parts first, so that a typo is reported before the images are built.
   process.exitCode = await runBench('--check', ...parts);
   if (process.exitCode === 0) {

@@ -14,7 +14,8 @@ import { join, sep } from 'node:path';
 const podman = 'podman netavark aardvark-dns runc catatonit';
 /** The keyring verifies the packages from which the engines of `test/other-engines/` are unpacked. */
 const keyring = 'debian-archive-keyring';
-const qemu = 'qemu-system-x86 qemu-utils';
+/** The Debian packages that virtual machines need. */
+export const qemu = 'qemu-system-x86 qemu-utils';
 
 /**
  * The container tests that `npm test` runs for every commit. Each file that is added here delays every run by half its

@@ -50,7 +50,7 @@ async function benchDeploy(
           if (round > 0) runs.push(timed);
           return timed.ms;
         } finally {
-          await subject.destroy(lab).catch(() => {});
+          await subject.cleanUp(lab);
         }
       },
       reference: async () => {

@@ -21,7 +21,7 @@ export async function benchChallenge(): Promise<Result[]> {
       await work();
       return performance.now() - begun;
     } finally {
-      await subject.destroy(lab);
+      await subject.cleanUp(lab);
     }
   };
   const start = async (recipe: string, seed: number) => {

@@ -33,7 +33,7 @@ export async function benchCli(): Promise<Result[]> {
     });
     return [...commands.map(({ words, bar }) => measure(words, bar)), withChecks, ...(await againstAllChecks())];
   } finally {
-    await withBackend((subject) => subject.destroy(lab));
+    await withBackend((subject) => subject.cleanUp(lab));
   }
 }
 

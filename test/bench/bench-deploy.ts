@@ -31,7 +31,7 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
     try {
       return recordRun(await subject.deploy({ recipe, name: lab }), round);
     } finally {
-      await subject.destroy(lab).catch(() => {});
+      await subject.cleanUp(lab);
     }
   };
   const raw = (shape: ReferenceLab) => async () => {

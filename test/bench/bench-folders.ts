@@ -55,7 +55,7 @@ async function withLab<T>(
       timed,
     );
   } finally {
-    await subject.destroy(lab);
+    await subject.cleanUp(lab);
   }
 }
 

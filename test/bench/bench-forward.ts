@@ -50,7 +50,7 @@ export async function benchForward(): Promise<Result[]> {
     await subject.deploy({ recipe: 'ovn-raft', name: lab, nodes: 1, settings: { demo: false } });
     return await measure(subject);
   } finally {
-    await subject.destroy(lab).catch(() => {});
+    await subject.cleanUp(lab);
     await subject.close();
   }
 }

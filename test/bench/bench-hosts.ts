@@ -40,7 +40,7 @@ async function benchSpread(): Promise<Result[]> {
       if (round > 0 && more.on !== undefined) runs.push(timed);
       return timed.ms;
     } finally {
-      await subject.destroy(name).catch(() => undefined);
+      await subject.cleanUp(name);
     }
   };
   try {

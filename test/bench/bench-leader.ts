@@ -61,7 +61,7 @@ export async function benchLeader(): Promise<Result[]> {
     for (const session of sessions) session.close();
     await browser.close();
     server.child.kill();
-    await subject.destroy(lab).catch(() => undefined);
+    await subject.cleanUp(lab);
     await subject.close();
   }
 }

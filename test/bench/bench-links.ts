@@ -29,7 +29,7 @@ export async function benchLinks(): Promise<Result[]> {
     const splitting = await compare({ ...contest, subject: () => timed(split), reference: () => timed(reference) });
     return [splitting, ...(await measureLinkDelay(subject))];
   } finally {
-    await subject.destroy(lab).catch(() => {});
+    await subject.cleanUp(lab);
     await subject.close();
   }
 }

@@ -18,7 +18,7 @@ const idleSampleMs = 15_000;
 /** Benchmarks `ovn-raft` on three virtual machines: deployment, snapshots and idle CPU use. */
 export async function benchMachines(): Promise<Result[]> {
   const subject = await openSubject();
-  const destroyed = <T>(work: Promise<T>) => work.finally(() => subject.destroy(lab));
+  const destroyed = <T>(work: Promise<T>) => work.finally(() => subject.cleanUp(lab));
   const runs: Timed[] = [];
   try {
     const deploy = await compare({

@@ -76,7 +76,7 @@ export async function benchNetwork(): Promise<Result[]> {
   } finally {
     await browser.close();
     server.child.kill();
-    await waitForAll([lab, smallLab].map((name) => subject.destroy(name))).finally(() => subject.close());
+    await waitForAll([lab, smallLab].map((name) => subject.cleanUp(name))).finally(() => subject.close());
   }
 }
 

@@ -32,7 +32,7 @@ export async function benchPacemaker(): Promise<Result[]> {
           if (round > 0) runs.push(timed);
           return timed.ms;
         } finally {
-          await subject.destroy(lab).catch(() => undefined);
+          await subject.cleanUp(lab);
         }
       },
       reference: async () => {

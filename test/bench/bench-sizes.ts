@@ -63,7 +63,7 @@ export async function benchSizes(parts: ReadonlySet<string>): Promise<Result[]> 
     }
     return results;
   } finally {
-    await subject.destroy(lab).catch(() => undefined);
+    await subject.cleanUp(lab);
     await subject.close();
   }
 }

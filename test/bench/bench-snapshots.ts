@@ -29,7 +29,7 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
       }
       const name = `pause of ${recipe} for a snapshot`;
       results.push(limit({ name, unit: 'ms', judged: 'median', bar: 1000, samples }));
-      await subject.destroy(lab);
+      await subject.cleanUp(lab);
     }
     if (parts.has('restore')) {
       await subject.deploy({ recipe: 'ovn-raft', name: lab });
@@ -52,7 +52,7 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
       results.push({ ...result, where: stepTimes(runs.slice(1)) });
     }
   } finally {
-    await subject.destroy(lab).catch(() => {});
+    await subject.cleanUp(lab);
     await subject.close();
   }
   return results;

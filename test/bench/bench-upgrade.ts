@@ -22,7 +22,7 @@ export async function benchUpgrade(): Promise<Result[]> {
       await upgrade();
       return performance.now() - begun;
     } finally {
-      await subject.destroy(lab);
+      await subject.cleanUp(lab);
     }
   };
   const upgrade = async () => {

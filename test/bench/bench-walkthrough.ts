@@ -61,7 +61,7 @@ export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Resu
       ...(parts.has('walkthrough') ? [await pane(subject, lab)] : []),
     ];
   } finally {
-    if (lab !== '') await subject.destroy(lab).catch(() => undefined);
+    if (lab !== '') await subject.cleanUp(lab);
     await subject.close();
     if (before === undefined) delete process.env['XDG_STATE_HOME'];
     else process.env['XDG_STATE_HOME'] = before;

@@ -51,7 +51,7 @@ export async function benchWatching(): Promise<Result[]> {
       });
     });
   } finally {
-    await Promise.all(sides.flatMap((side) => kinds.map((kind) => subject.destroy(labOf(kind, side))))).finally(() =>
+    await Promise.all(sides.flatMap((side) => kinds.map((kind) => subject.cleanUp(labOf(kind, side))))).finally(() =>
       subject.close(),
     );
   }

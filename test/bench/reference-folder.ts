@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { FileStep, RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
+import { buildPortVariables } from '../../electron/core/recipe-folders/port-variables.ts';
 import { createContainer, members } from './reference-container.ts';
 
 /**
@@ -88,6 +89,7 @@ class RawNodes {
   #values(k: number, all: readonly number[]): Values {
     const addressOf = (one: number) => `${this.lab.mgmt}.${10 + one}`;
     return {
+      ...buildPortVariables(this.file),
       ...Object.fromEntries(this.file.settings.map((setting) => [setting.key, String(setting.default)])),
       ...this.#saved,
       lab: this.lab.name,

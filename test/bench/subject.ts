@@ -1,3 +1,4 @@
+import { LabError } from '../../shared/errors.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
@@ -13,6 +14,8 @@ export interface Subject {
   readonly client: BackendClient;
   deploy(input: RequestInput): Promise<Timed>;
   destroy(lab: string): Promise<Timed>;
+  /** Destroys a lab if it exists. A refused deploy leaves no lab, and an error about that would hide the refusal. */
+  cleanUp(lab: string): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -35,11 +38,19 @@ export async function openSubject(): Promise<Subject> {
     const run = await ended(client, runId);
     return { ms: performance.now() - begun, run };
   };
+  const destroy = (lab: string) => timed(() => client.call('lab.destroy', { lab }));
   return {
     workbench,
     client,
     deploy: (input) => timed(() => client.call('lab.deploy', input)),
-    destroy: (lab) => timed(() => client.call('lab.destroy', { lab })),
+    destroy,
+    cleanUp: async (lab) => {
+      try {
+        await destroy(lab);
+      } catch (error) {
+        if (!(error instanceof LabError && error.code === 'input/unknown')) throw error;
+      }
+    },
     close: async () => {
       client.close();
       await workbench.close();
