@@ -12,7 +12,6 @@ import {
   chooseServerEndpoint,
   findMostCommonEndpoint,
   formatEndpoint,
-  listServerEndpoints,
   parseEndpoint,
   type Endpoint,
   type ServerRoute,
@@ -163,11 +162,8 @@ export class ClientRoutes {
 
   /** Lists the endpoints of a node's server, or returns null if they are unknown. */
   #listServed(id: string, node: string): readonly Endpoint[] | null {
-    const source = this.#sources.get(node);
-    const listeners = source?.getListeners(id) ?? null;
     const host = findNodeAddress(this.lab.nodes.findByName(node), 'mgmt');
-    if (source === undefined || listeners === null || host === null) return null;
-    return listServerEndpoints(listeners, source.serverSockets, host);
+    return host === null ? null : (this.#sources.get(node)?.listEndpoints(id, host) ?? null);
   }
 
   #getPortUse(id: DatabaseId, node: string, { protocol, port }: Endpoint): PortUse {

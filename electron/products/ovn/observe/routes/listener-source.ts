@@ -6,10 +6,12 @@ import {
   listListenersOf,
   listOptionValues,
   type Listener,
+  type RunningPrograms,
 } from '../../../../core/observers/running-programs.ts';
 import { readListeners, type OvsdbListeners } from '../../client/listeners.ts';
 import type { TlsFiles } from '../../client/tls-files.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
+import { listServerEndpoints, type Endpoint } from './endpoints.ts';
 
 /** The daemons that are clients of the databases. northd is first, since no role restricts what it may write. */
 const clientPrograms = ['ovn-northd', 'ovn-controller'];
@@ -22,6 +24,10 @@ export class ListenerSource extends RunningProgramsSource {
   readonly #listenersById = new Map<string, OvsdbListeners>();
   /** By database: the servers' processes and sockets at the time when its remotes were read. */
   readonly #stateAtRead = new Map<string, string>();
+  /** By database and node address. Each view of the lab asks for them many times, and only a poll changes them. */
+  readonly #endpointsCache = new Map<string, readonly Endpoint[] | null>();
+  #serverSockets: readonly Listener[] | null = null;
+  #clientTlsFiles: TlsFiles | null = null;
   #reportedJson = '';
 
   constructor(
@@ -31,33 +37,23 @@ export class ListenerSource extends RunningProgramsSource {
     super(sourceOptions, ['ovsdb-server', ...clientPrograms]);
   }
 
-  /** The listening sockets of all OVSDB servers in the node, or null if they are unknown. */
-  get serverSockets(): readonly Listener[] | null {
-    const { running } = this;
-    if (running === null || this.failure !== null) return null;
-    return findPrograms(running, 'ovsdb-server').flatMap((server) => listListenersOf(running, server));
-  }
-
   /** The TLS files in the arguments of a client in the node, or null if none has any. */
   get clientTlsFiles(): TlsFiles | null {
-    const { running } = this;
-    const clients = running === null ? [] : clientPrograms.flatMap((name) => findPrograms(running, name));
-    return clients.flatMap(({ argv }) => parseTlsFiles(argv) ?? [])[0] ?? null;
+    return this.#clientTlsFiles;
   }
 
   /**
-   * Returns the remotes of a database's server. Until it has reported them, those in its arguments apply. Null if they
-   * are unknown.
+   * Lists the endpoints at which a database's server accepts clients, or returns null if they are unknown.
+   * @param nodeAddress the host for a remote that listens on all addresses
    */
-  getListeners(id: string): OvsdbListeners | null {
-    const { running } = this;
-    const reported = this.#listenersById.get(id) ?? null;
-    const socket = this.databases.find((database) => database.id === id)?.socket;
-    if (reported !== null || running === null || socket === undefined) return reported;
-    const remotes = findPrograms(running, 'ovsdb-server')
-      .map(({ argv }) => listOptionValues(argv, '--remote'))
-      .find((list) => list.some((remote) => remote.endsWith(`/${posix.basename(socket)}`)));
-    return remotes?.some((remote) => /^p(?:tcp|ssl):/.test(remote)) === true ? { remotes, connections: [] } : null;
+  listEndpoints(id: string, nodeAddress: string): readonly Endpoint[] | null {
+    const key = `${id} ${nodeAddress}`;
+    const cached = this.#endpointsCache.get(key);
+    if (cached !== undefined) return cached;
+    const listeners = this.#getListeners(id);
+    const endpoints = listeners && listServerEndpoints(listeners, this.#serverSockets, nodeAddress);
+    this.#endpointsCache.set(key, endpoints);
+    return endpoints;
   }
 
   /** Also reads the remotes again, because a server can change its protocol and keep its port. */
@@ -69,11 +65,15 @@ export class ListenerSource extends RunningProgramsSource {
   protected override async pollOnce(): Promise<void> {
     await super.pollOnce();
     const { running } = this;
-    const state = JSON.stringify([running && findPrograms(running, 'ovsdb-server'), this.serverSockets]);
+    this.#serverSockets = running === null || this.failure !== null ? null : listServerSockets(running);
+    this.#clientTlsFiles = running && findClientTlsFiles(running);
+    this.#endpointsCache.clear();
+    const state = JSON.stringify([running && findPrograms(running, 'ovsdb-server'), this.#serverSockets]);
     const outdated = this.databases.filter(({ id }) => this.#stateAtRead.get(id) !== state);
     await Promise.all(
       outdated.map(async (database) => {
         const listeners = await readListeners(this.sourceOptions.sockets, database);
+        this.#endpointsCache.clear();
         if (listeners === null) return void this.#listenersById.delete(database.id);
         this.#listenersById.set(database.id, listeners);
         this.#stateAtRead.set(database.id, state);
@@ -88,6 +88,30 @@ export class ListenerSource extends RunningProgramsSource {
     this.#reportedJson = json;
     this.sourceOptions.onChange();
   }
+
+  /**
+   * Returns the remotes of a database's server. Until it has reported them, those in its arguments apply. Null if they
+   * are unknown.
+   */
+  #getListeners(id: string): OvsdbListeners | null {
+    const { running } = this;
+    const reported = this.#listenersById.get(id) ?? null;
+    const socket = this.databases.find((database) => database.id === id)?.socket;
+    if (reported !== null || running === null || socket === undefined) return reported;
+    const remotes = findPrograms(running, 'ovsdb-server')
+      .map(({ argv }) => listOptionValues(argv, '--remote'))
+      .find((list) => list.some((remote) => remote.endsWith(`/${posix.basename(socket)}`)));
+    return remotes?.some((remote) => /^p(?:tcp|ssl):/.test(remote)) === true ? { remotes, connections: [] } : null;
+  }
+}
+
+/** Lists the listening sockets of all OVSDB servers in a node. */
+const listServerSockets = (running: RunningPrograms): readonly Listener[] =>
+  findPrograms(running, 'ovsdb-server').flatMap((server) => listListenersOf(running, server));
+
+function findClientTlsFiles(running: RunningPrograms): TlsFiles | null {
+  const clients = clientPrograms.flatMap((name) => findPrograms(running, name));
+  return clients.flatMap(({ argv }) => parseTlsFiles(argv) ?? [])[0] ?? null;
 }
 
 /** Reads the TLS options that all programs of OVN share (ovn-northd(8)). Null unless all three are absolute paths. */
