@@ -1,45 +1,65 @@
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { readRunningPrograms } from '../../../../core/observers/running-programs.ts';
+import { Readable } from 'node:stream';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { readListeners } from '../../client/listeners.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { formatEndpoint } from './endpoints.ts';
 import { ListenerSource } from './listener-source.ts';
 
-vi.mock(import('../../../../core/observers/running-programs.ts'), { spy: true });
-vi.mock(import('../../client/listeners.ts'), { spy: true });
-
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+/** A node whose OVSDB server has one socket, and only reports its remote when the test says so. */
+function createNode() {
+  const name = Buffer.from('ovsdb-server').toString('hex');
+  const requests: ((remote: string) => void)[] = [];
+  const node = {
+    port: 6641,
+    requests,
+    sockets: {
+      timeoutFactor: 1,
+      stream: () => {
+        const port = node.port.toString(16).toUpperCase();
+        return Readable.from([Buffer.from(`P 7 0 ${name} ${name}\nL 00000000:${port} 0 7\n`)]);
+      },
+      open: () => {
+        let send: (text: string) => void = () => {};
+        return {
+          onText: (listener: typeof send) => (send = listener),
+          onClose: () => {},
+          onAbsent: () => {},
+          close: () => {},
+          write: (text: string) => {
+            const { id, method } = JSON.parse(text);
+            requests.push((remote) =>
+              send(JSON.stringify({ id, error: null, result: method === 'transact' ? [{ rows: [] }] : remote })),
+            );
+          },
+        };
+      },
+    },
+  };
+  return node;
+}
 
 test('the endpoints follow each response of a poll, although they are cached in between', async () => {
-  const listenOn = (port: number) =>
-    vi.mocked(readRunningPrograms).mockResolvedValue({
-      programs: [{ pid: 7, uid: 0, name: 'ovsdb-server', argv: ['ovsdb-server'] }],
-      listeners: [{ address: '0.0.0.0', port, uid: 0, pid: 7 }],
-    });
-  let reportRemote: (remote: string) => void = () => {};
-  vi.mocked(readListeners).mockImplementation(
-    () => new Promise((resolve) => (reportRemote = (remote) => resolve({ remotes: [remote], connections: [] }))),
-  );
-  listenOn(6641);
+  const node = createNode();
   const source = new ListenerSource(
-    { node: 'node-1', sockets: { timeoutFactor: 1 } as NodeSockets, now: Date.now, onChange: () => {} },
+    { node: 'node-1', sockets: node.sockets as unknown as NodeSockets, now: Date.now, onChange: () => {} },
     [{ id: 'nb', socket: '/run/ovn/ovnnb_db.sock' } as ObservedOvnDatabase],
   );
   onTestFinished(() => source.close());
-  const listAfter = async (ms: number) => {
-    await vi.advanceTimersByTimeAsync(ms);
-    return source.listEndpoints('nb', '10.0.0.1')?.map(formatEndpoint);
+  const listEndpoints = () => source.listEndpoints('nb', '10.0.0.1')?.map(formatEndpoint);
+  const waitForRequests = () => vi.waitUntil(() => node.requests.length > 0, 5000);
+  const reportRemote = (remote: string) => {
+    for (const respond of node.requests.splice(0)) respond(remote);
   };
 
-  expect(await listAfter(0)).toBeUndefined();
+  await waitForRequests();
+  expect(listEndpoints()).toBeUndefined();
   reportRemote('ptcp:6641');
-  expect(await listAfter(0)).toEqual(['tcp:10.0.0.1:6641']);
+  await expect.poll(listEndpoints).toEqual(['tcp:10.0.0.1:6641']);
 
-  listenOn(7641);
+  node.port = 7641;
   source.refresh();
-  expect(await listAfter(1000)).toEqual([]);
+  await waitForRequests();
+  expect(listEndpoints()).toEqual([]);
   reportRemote('pssl:7641');
-  expect(await listAfter(0)).toEqual(['ssl:10.0.0.1:7641']);
+  await expect.poll(listEndpoints).toEqual(['ssl:10.0.0.1:7641']);
 });
