@@ -7,11 +7,16 @@ import { ContractLab, signal } from './contract-lab.ts';
 import type { EngineUnderTestSource } from './subjects.ts';
 import { until } from './until.ts';
 
-/** Lists every file with all that a snapshot has to preserve. An image stores times in whole seconds. */
+/**
+ * Lists every file with all that a snapshot has to preserve. An image stores times in whole seconds. Hard links are
+ * found by their inode, because overlayfs does not lower the link count of an image's file when a link is removed.
+ */
 const listFiles = `
   find /etc /opt /root /srv /usr/share/doc /usr/bin /var/lib/data -xdev ! -path /etc ! -path /etc/hosts \\
       ! -path /etc/hostname ! -path /etc/resolv.conf ! -path /etc/mtab \\
-    \\( -type d -printf '%p %m %U:%G\\n' -o -printf '%p %y %m %U:%G %s %n %Ts %l\\n' \\) | sort
+    \\( -type d -printf '%p %m %U:%G\\n' -o -printf '%p %y %m %U:%G %s %Ts %l\\n' \\) | sort
+  find /opt /srv /usr/bin /var/lib/data -type f -links +1 -printf '%D:%i %p\\n' | sort |
+    awk '{ count[$1]++; links[$1] = links[$1] " " $2 } END { for (i in count) if (count[i] > 1) print links[i] }' | sort
   find /opt /srv /etc/issue /var/lib/data -type f -print0 | sort -z | xargs -0 md5sum`;
 
 /** Creates files of every kind in the current folder. */
