@@ -7,16 +7,22 @@ import { ListenerSource } from './listener-source.ts';
 
 /** A node whose OVSDB server has one socket, and only reports its remote when the test says so. */
 function createNode() {
-  const name = Buffer.from('ovsdb-server').toString('hex');
+  const hex = (text: string) => Buffer.from(text).toString('hex');
   const requests: ((remote: string) => void)[] = [];
   const node = {
     port: 6641,
+    northdOptions: [] as string[],
     requests,
     sockets: {
       timeoutFactor: 1,
       stream: () => {
         const port = node.port.toString(16).toUpperCase();
-        return Readable.from([Buffer.from(`P 7 0 ${name} ${name}\nL 00000000:${port} 0 7\n`)]);
+        const lines = [
+          `P 7 0 ${hex('ovsdb-server')} ${hex('ovsdb-server')}`,
+          `P 8 0 ${hex('ovn-northd')} ${hex(['ovn-northd', ...node.northdOptions].join('\0'))}`,
+          `L 00000000:${port} 0 7`,
+        ];
+        return Readable.from([Buffer.from(`${lines.join('\n')}\n`)]);
       },
       open: () => {
         let send: (text: string) => void = () => {};
@@ -62,4 +68,21 @@ test('the endpoints follow each response of a poll, although they are cached in 
   expect(listEndpoints()).toEqual([]);
   reportRemote('pssl:7641');
   await expect.poll(listEndpoints).toEqual(['ssl:10.0.0.1:7641']);
+});
+
+test("the clients' TLS files follow the options of northd", async () => {
+  const node = createNode();
+  node.northdOptions = ['--private-key=/pki/key.pem', '--certificate=/pki/cert.pem', '--ca-cert=/pki/ca.pem'];
+  const source = new ListenerSource(
+    { node: 'node-1', sockets: node.sockets as unknown as NodeSockets, now: Date.now, onChange: () => {} },
+    [],
+  );
+  onTestFinished(() => source.close());
+  await expect
+    .poll(() => source.clientTlsFiles)
+    .toEqual({ key: '/pki/key.pem', certificate: '/pki/cert.pem', caCertificate: '/pki/ca.pem' });
+
+  node.northdOptions = [];
+  source.refresh();
+  await expect.poll(() => source.clientTlsFiles).toBeNull();
 });
