@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HeadlessScreen } from '../../electron/features/terminals/screen.ts';
 import { compare, format, limit, percentile, roundsOr, spread, type Result } from './measure.ts';
 import { ask, engineShell, productShell, type Shell } from './shells.ts';
+import { destroyIfPresent } from './subject.ts';
 import { openWatchedServer, type WatchedServer } from './watched-server.ts';
 
 const lab = 'bench-tty';
@@ -69,8 +70,7 @@ export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[
     for (const shell of [ours, theirs]) await shell.close();
     return results;
   } finally {
-    await server.destroy(lab).catch(() => undefined);
-    await server.close();
+    await destroyIfPresent(server.client, lab).finally(() => server.close());
   }
 }
 

@@ -6,6 +6,7 @@ import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { buildLxdNodeKind } from '../../electron/products/lxd/nodes.ts';
 import { bootstrapTemplate, fillPlaceholders, joinTemplate } from '../../electron/products/lxd/preseed.ts';
 import { memoryLimits } from '../../shared/model/request.ts';
+import { ignoreMissing } from './ignore-missing.ts';
 
 /** Names and addresses of one reference lab, e.g. `bench-raw` on `172.27.103`. */
 interface ReferenceLab {
@@ -70,16 +71,10 @@ export async function deployLxdReference(
 export async function removeLxdReference(docker: Docker, { name, mgmt }: ReferenceLab, count: number): Promise<void> {
   await Promise.all(
     numbers(count).map((k) =>
-      docker
-        .getContainer(`${name}-node-${k}`)
-        .remove({ force: true, v: true })
-        .catch(() => undefined),
+      docker.getContainer(`${name}-node-${k}`).remove({ force: true, v: true }).catch(ignoreMissing),
     ),
   );
-  await docker
-    .getNetwork(network({ name, mgmt }))
-    .remove()
-    .catch(() => undefined);
+  await docker.getNetwork(network({ name, mgmt })).remove().catch(ignoreMissing);
 }
 
 /** The same container as a lab's, without its labels and its volume. */

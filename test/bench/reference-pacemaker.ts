@@ -4,6 +4,7 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { buildContainerBody } from '../../electron/engines/docker/nodes.ts';
 import { pacemakerNode } from '../../electron/products/ovn/pacemaker/nodes.ts';
+import { ignoreMissing } from './ignore-missing.ts';
 
 /** Names and addresses of one reference lab of three nodes, e.g. `bench-raw` on `172.27.104` and `172.27.105`. */
 interface ReferenceLab {
@@ -104,16 +105,9 @@ export async function deployPacemakerReference(docker: Docker, image: string, la
 /** Forced removal with parallel engine calls: containers, then networks. */
 export async function removePacemakerReference(docker: Docker, { name }: ReferenceLab): Promise<void> {
   const remove = (k: number) =>
-    docker
-      .getContainer(`${name}-node-${k}`)
-      .remove({ force: true, v: true })
-      .catch(() => undefined);
+    docker.getContainer(`${name}-node-${k}`).remove({ force: true, v: true }).catch(ignoreMissing);
   await Promise.all(members.map(remove));
-  const drop = (part: string) =>
-    docker
-      .getNetwork(`${name}-${part}`)
-      .remove()
-      .catch(() => undefined);
+  const drop = (part: string) => docker.getNetwork(`${name}-${part}`).remove().catch(ignoreMissing);
   await Promise.all(['mgmt', 'underlay'].map(drop));
 }
 

@@ -44,18 +44,21 @@ export async function openSubject(): Promise<Subject> {
     client,
     deploy: (input) => timed(() => client.call('lab.deploy', input)),
     destroy,
-    cleanUp: async (lab) => {
-      try {
-        await destroy(lab);
-      } catch (error) {
-        if (!(error instanceof LabError && error.code === 'input/unknown')) throw error;
-      }
-    },
+    cleanUp: (lab) => destroyIfPresent(client, lab),
     close: async () => {
       client.close();
       await workbench.close();
     },
   };
+}
+
+/** Destroys a lab. One that does not exist is no error, since its deploy may have failed. */
+export async function destroyIfPresent(client: BackendClient, lab: string): Promise<void> {
+  try {
+    await ended(client, (await client.call('lab.destroy', { lab })).runId);
+  } catch (error) {
+    if (!(error instanceof LabError && error.code === 'input/unknown')) throw error;
+  }
 }
 
 /** Waits until a run has ended. @throws if its state is not `done` */

@@ -16,7 +16,6 @@ export interface WatchedServer {
   peak(): Promise<number>;
   /** Deploys a lab with one OVN node. */
   deploy(lab: string): Promise<void>;
-  destroy(lab: string): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -46,9 +45,6 @@ export async function openWatchedServer(): Promise<WatchedServer> {
     deploy: async (lab) => {
       const { runId } = await client.call('lab.deploy', { recipe: 'ovn-raft', name: lab, nodes: 1 });
       await ended(client, runId);
-    },
-    destroy: async (lab) => {
-      await ended(client, (await client.call('lab.destroy', { lab })).runId);
     },
     close: async () => {
       client.close();
