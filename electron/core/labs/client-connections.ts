@@ -1,27 +1,37 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ClientNodeView } from '../../../shared/model/client-node.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
-import { decodeKernelAddress } from '../observers/running-programs.ts';
 
 const pollIntervalMs = 1500;
 const timeoutMs = 3000;
 
-/** Prints the remote address of each established connection: the state `01` of `/proc/net/tcp` (proc_net(5)). */
-const listPeersCommand = [
-  'sh',
-  '-c',
-  `cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "01" { sub(/:.*/, "", $3); print $3 }'`,
-];
+/** Prints a line for each established connection (ss(8)), and then the time, which is that of the engine. */
+const listPeersCommand = ['sh', '-c', 'ss --no-header --oneline --tcp --numeric --info state established; date +%s%3N'];
+
+/** The remote end of a connection. */
+interface Peer {
+  readonly address: string;
+  /** When it last acknowledged anything, by the engine's clock. */
+  readonly heardAt: Millis;
+}
+
+/** Parses the output of {@link listPeersCommand}. `ss` omits `lastack` if it is 0. */
+function parsePeers(output: string): readonly Peer[] {
+  const now = Number(/^\d+$/m.exec(output)?.[0]);
+  const connections = output.matchAll(/^\d+\s+\d+\s+\S+\s+(?:\[::ffff:)?([\d.]+)\]?:\d+\s(?:.*\blastack:(\d+))?/gm);
+  return [...connections].map(([, address = '', silenceMs = 0]) => ({ address, heardAt: now - Number(silenceMs) }));
+}
 
 /**
  * Counts the TCP connections that each node has with the lab's client nodes, until it is closed. It asks the nodes,
  * because the user's image may have no program to ask.
  */
 export class ClientConnectionPoll {
-  /** By node: the address of the peer of each connection. Null until the first poll has ended. */
-  #peersByNode: ReadonlyMap<string, readonly string[]> | null = null;
+  /** Null until the first poll has ended. */
+  #peersByNode: ReadonlyMap<string, readonly Peer[]> | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -40,9 +50,12 @@ export class ClientConnectionPoll {
   /** Returns the nodes that have connections with a client. Undefined until they have been counted. */
   count(client: FoundNode): ClientNodeView['connections'] {
     if (this.#peersByNode === null) return undefined;
+    if (client.state !== 'running' && client.state !== 'paused') return [];
     const addresses = [...getLabelledAddresses(client).values()];
+    // A node keeps the connections of an earlier client with this address, if that client has ended while cut off.
+    const isClient = ({ address, heardAt }: Peer) => addresses.includes(address) && heardAt >= (client.since ?? 0);
     return [...this.#peersByNode]
-      .map(([node, peers]) => ({ node, count: peers.filter((peer) => addresses.includes(peer)).length }))
+      .map(([node, peers]) => ({ node, count: peers.filter(isClient).length }))
       .filter(({ count }) => count > 0);
   }
 
@@ -62,10 +75,10 @@ export class ClientConnectionPoll {
     this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
   }
 
-  async #listPeers(id: string): Promise<readonly string[]> {
+  async #listPeers(id: string): Promise<readonly Peer[]> {
     try {
       const { stdout } = await this.engine.exec(id, listPeersCommand, { timeoutMs, isPoll: true });
-      return (stdout.match(/^(?:[0-9A-F]{8}){1,4}$/gm) ?? []).map(decodeKernelAddress);
+      return parsePeers(stdout);
     } catch (error) {
       // The node has just stopped or was paused, which its own card shows.
       if (error instanceof LabError) return [];
