@@ -7,7 +7,7 @@
  * - A numeric `token`, which is a timeout of Corosync.
  */
 const passwordAfterKeywordPattern =
-  /((?:(?<![\w-])--?(?!-|(?:no|ask|prompt|with|without|show|reset)-)[\w-]*(?:password|passphrase|secret|token)|[\w.]*_password)[ \t]+(?![-<>])|[\w.-]*(?:password|passwd|passphrase|secret|token)[ \t]*[=:][ \t]*)(?!["']?\$|(?<=token[ \t=:]+)\d+\b)("[^"]*"|'[^']*'|[^\s"';&|)]+)/gi;
+  /((?:(?<![\w-])--?(?!-|(?:no|ask|prompt|with|without|show|reset)-)[\w-]*(?:password|passwd|passphrase|secret|token|(?<=-)pass)|[\w.]*_password)[ \t]+(?![-<>])|(?<![\w-])--(?:[\w-]*-)?pass=|[\w.-]*(?:password|passwd|passphrase|secret|token)[ \t]*[=:][ \t]*)(?!["']?\$|(?<=token[ \t=:]+)\d+\b)("[^"]*"|'[^']*'|[^\s"';&|)]+)/gi;
 /**
  * Matches the password in SQL's `PASSWORD 'x'` and `IDENTIFIED BY 'x'`, but not in the option `--password 'x'`. Group 1
  * is the text before it, including the opening quote.
