@@ -57,6 +57,8 @@ export class ExperimentLab {
   onDigest: (node: string) => void = () => undefined;
   /** If true, the database is leaderless: every member accepts writes while it reaches a majority. */
   isLeaderless = false;
+  /** If true, every server refuses the test clients, as after a user has turned authentication on. */
+  needsLogin = false;
   readonly stores = new StoresInMemory();
   runs!: Runs;
   trials!: Trials;
@@ -287,6 +289,7 @@ export class ExperimentLab {
   #connection(from: string, node: string): TestConnection {
     const query = async <T>(isWrite: boolean, work: (rows: Set<string>) => T): Promise<T> => {
       if (!(await this.#listReachable(from)).includes(node)) throw new LabError('source/silent', 'no answer');
+      if (this.needsLogin) throw new LabError('source/unreadable', 'no login');
       if (this.isLeaderless) {
         if ((await this.#listReachable(node)).length < 2) throw new LabError('source/unreadable', 'no quorum');
         const { rows } = this.server('node-1');

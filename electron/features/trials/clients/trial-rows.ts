@@ -34,6 +34,9 @@ export type RowReadResult =
  * node clients are pinned to the server on their node.
  */
 export class TrialRows {
+  /** False from the start of the preparation until a server accepts a mark. A trial that is resumed may have rows. */
+  #mayHaveRows = true;
+
   constructor(private readonly clients: TrialClients) {}
 
   /**
@@ -59,6 +62,7 @@ export class TrialRows {
    */
   async prepareForWrites(task: Cancellable): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);
+    this.#mayHaveRows = false;
     const rowsBefore = await this.#readOtherTrialsRows(task);
     // If another trial's number of rows still grows, that trial is running. Otherwise its rows are leftovers.
     if (rowsBefore.size > 0) {
@@ -135,7 +139,12 @@ export class TrialRows {
     const failures = [await catchFailureMessage(this.clients.stopAndAwaitPendingWrites(task))];
     for (const writer of writers) failures.push(await this.#removeThroughWriter(task, writer));
     const nodes = nodeClients.map(({ node }) => node);
-    if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.removal));
+    if (writers.length === 0) {
+      // As with a writer, one attempt is made even without a mark, and its failure does not matter then.
+      const timeoutMs = this.#mayHaveRows ? timeoutsMs.removal : timeoutsMs.singleAttempt;
+      const failure = await this.removeFromNodes(task, nodes, timeoutMs);
+      if (this.#mayHaveRows) failures.push(failure);
+    }
     return failures.find((failure) => failure !== null) ?? null;
   }
 
@@ -195,6 +204,7 @@ export class TrialRows {
   /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */
   readonly #listRowsIfWritable = async (connection: TestConnection) => {
     await connection.registerSeries(this.clients.probeSeries);
+    this.#mayHaveRows = true;
     return connection.readAllRows();
   };
 

@@ -130,6 +130,15 @@ test('says unknown if the rows cannot be read at the end, and leaves the rest to
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
 });
 
+test('leaves nothing to finish if no server has ever accepted its clients', async () => {
+  lab.needsLogin = true;
+  expect(await lab.follow(await lab.start(['wait: 3s']))).toMatchObject({
+    error: { message: expect.stringContaining('no login') },
+    experiment: { left: [] },
+  });
+  expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
+});
+
 test('after a cancel, it checks the writes so far and puts the lab back', async () => {
   const started = await lab.start(['kill: node-3', ...split]);
   await lab.follow(started, 'Wait 3 s');
