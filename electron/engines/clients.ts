@@ -63,7 +63,7 @@ export interface ClientLogLine {
  */
 export interface EngineClients {
   /** Checks that the engine can run such a client, without creating anything. @throws LabError 'input/*' */
-  check(spec: Pick<ClientSpec, 'image' | 'mounts'>): Promise<void>;
+  check(spec: Pick<ClientSpec, 'image' | 'command' | 'mounts'>): Promise<void>;
   /** Creates a client node without starting it. On failure, nothing is left. @throws LabError 'engine/*' */
   create(spec: ClientSpec): Promise<FoundNode>;
   /**

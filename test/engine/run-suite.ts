@@ -91,6 +91,9 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     expect(await runBare('/usr/bin/printenv', 'QUORATE_LAB')).toMatchObject({ exitCode: 0, stdout: `${lab}\n` });
     const missing = await runBare('sh');
     expect([missing.exitCode === 0, missing.stderr]).toEqual([false, expect.stringContaining('app did not start')]);
+    expect(await runBare()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('no command') as string });
+    const withOption = await runBare('/usr/bin/printenv', '-n');
+    expect([withOption.exitCode, withOption.stderr]).toEqual([2, expect.stringContaining('put `--` before')]);
     await expectNoClient();
   });
 
@@ -128,6 +131,9 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     const summarise = ({ verdict, warnings, nodes }: Inspection) => [verdict.text, warnings, nodes.length];
     const before = summarise(await inspect());
     const shell = await startShell();
+    const listConnections = async () => (await inspect()).clients?.[0]?.connections;
+    expect(await shell.succeeds('bash -c "exec 3<>/dev/tcp/node-2/2379; sleep 600 &" </dev/null')).toBe(true);
+    expect(await listConnections()).toEqual([{ node: 'node-2', count: 1 }]);
     await quorateJson('link', lab, 'app', 'node-1', '--cut');
     expect(await shell.listReachableNodes()).toEqual(['node-2', 'node-3']);
     await quorateJson('partition', lab, 'app');
@@ -138,7 +144,9 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
 
     shell.child.stdin.end();
     expect(await shell.ended).toMatchObject({ exitCode: 0 });
-    expect(await (await startShell()).listReachableNodes()).toEqual(['node-1', 'node-2', 'node-3']);
+    const nextShell = await startShell();
+    expect(await listConnections()).toEqual([]);
+    expect(await nextShell.listReachableNodes()).toEqual(['node-1', 'node-2', 'node-3']);
   });
 
   test('a client stays with the majority, or with its zone', long, async () => {
@@ -210,6 +218,13 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     await expectNoClient();
   });
 
+  test('during an experiment, piped input arrives at once, but only ends after the faults', long, async () => {
+    const args = ['--image', image, '--during', killFollower, '--ready', 'got 42', '--timeout', '10s', '--json'];
+    const { child, ended } = startQuorate(['run', lab, ...args, '--', 'sh', '-c', 'read -r n; echo "got $n"; cat']);
+    child.stdin.end('42\n');
+    expect((JSON.parse((await ended).stdout) as ExperimentReport).application?.outcome).toBe('passed');
+  });
+
   test('a step can put the client on the side of the minority', long, async () => {
     const steps = '  - partition: [[node-1, app]]\n  - wait: 8s\n';
     const file = write('side.experiment.yaml', `experiment: Side\nsteps:\n${steps}`);
@@ -249,6 +264,20 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     living.child.stdin.end();
     expect(await living.ended).toMatchObject({ exitCode: 0 });
     expect(await listEngineObjects(livingLab)).toEqual([]);
+  });
+
+  test('a second Ctrl-C names the temporary lab that it leaves', long, async () => {
+    const file = write('one.quorate.yaml', 'recipe: etcd\nnodes: 1\n');
+    const started = await startRun(
+      [file, '--image', image, 'sh', '--', '-c', 'echo "in $QUORATE_LAB"; cat'],
+      /^in (\S+)/m,
+    );
+    const temporaryLab = started.match[1] ?? '';
+    onTestFinished(async () => void (await quorate('destroy', temporaryLab, '--yes')), 120_000);
+    // Two equal signals can merge into one.
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) started.child.kill(signal);
+    expect((await started.ended).stderr).toContain(`The lab ${temporaryLab} remains.`);
+    expect(await listEngineObjects(temporaryLab)).not.toEqual([]);
   });
 
   test('a snapshot leaves the client out, and a destroy removes it', long, async () => {

@@ -39,7 +39,17 @@ export function addRunVerb(program: Command, runner: CommandRunner): void {
     .option('-n, --no-input', 'do not pass standard input on');
   addApprovalOptions(command)
     .addOption(jsonOption())
-    .action((lab: string, words: string[], options: WithJsonOption<RunOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runApplicationCommand(cli, lab, words, options)),
-    );
+    .action((lab: string, words: string[], options: WithJsonOption<RunOptions>) => {
+      if (!endsWithWords(program.args, words)) command.error('an option follows your command');
+      return runner.withWorkbench(wantsJson(options), (cli, verbs) =>
+        verbs.runApplicationCommand(cli, lab, words, options),
+      );
+    });
+}
+
+/** Whether the arguments end with the whole command. In `ls -n`, Commander would take `-n` for an option of Quorate. */
+function endsWithWords(args: readonly string[], words: readonly string[]): boolean {
+  const reverseWithoutSeparators = (list: readonly string[]) => list.filter((word) => word !== '--').toReversed();
+  const lastArgs = reverseWithoutSeparators(args);
+  return reverseWithoutSeparators(words).every((word, index) => word === lastArgs[index]);
 }

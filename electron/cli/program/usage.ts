@@ -83,7 +83,10 @@ function describeUnknownCommand(typedName: string, command: Command, commandPath
 function suggestAlternative(errorMessage: string, command: Command): string {
   if (errorMessage.startsWith('too many arguments') && command.registeredArguments.at(-1)?.name() === 'node')
     return 'Name one node at a time. ';
-  if (errorMessage.startsWith('unknown option') && command.registeredArguments.at(-1)?.name() === 'command')
+  if (
+    /^(?:unknown option|an option follows)/.test(errorMessage) &&
+    command.registeredArguments.at(-1)?.name() === 'command'
+  )
     return 'If it is an option of your command, put `--` before that command. ';
   const isTail = command.name() === 'logs' && /^unknown option '(--tail|-n)\b/.test(errorMessage);
   return isTail ? 'Use --since, e.g. `--since 5m`, or pipe the output into `tail`. ' : '';

@@ -5,6 +5,7 @@ import type { ApplicationReport, ApplicationRequest } from '../../../shared/mode
 import type { ExperimentSource, ExperimentView } from '../../../shared/model/experiment.ts';
 import type { AttachedProcess } from '../../engines/node-access.ts';
 import { pipeToStdin } from '../../engines/nodes/pipe-to-stdin.ts';
+import type { Application } from '../../features/applications/application.ts';
 import { needsExplanation } from '../../features/applications/outcome.ts';
 import { readApplicationRequest } from '../../features/applications/read-request.ts';
 import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
@@ -108,12 +109,31 @@ async function runDuringExperiment(
     return 2;
   }
   for (const line of formatSchedule(preview)) printNote(cli, line);
+  printNote(cli, 'What your application writes meanwhile can be lost in a failover.');
   const force = options.force === true;
   const eraseWarning = force && preview.mayErase ? ' It can erase your own data.' : '';
   await requireConsent(cli, options, `Run "${preview.title}" on ${lab}?${eraseWarning}`, 'Nothing was changed.');
-  cli.applications.followStreams(lab, (process) => showOutputBesideProgress(cli, process));
-  const { runId } = await cli.client.call('lab.experiment', { lab, source, force, application });
-  return getExperimentExitCode((await followExperimentRun(cli, runId, options)).experiment);
+  const passesInput = options.input && !cli.stdin.isTTY;
+  cli.applications.followStreams(lab, (process, startedApplication) => {
+    showOutputBesideProgress(cli, process);
+    if (passesInput) passInputWithoutItsEnd(cli, process, startedApplication);
+  });
+  try {
+    const { runId } = await cli.client.call('lab.experiment', { lab, source, force, application });
+    return getExperimentExitCode((await followExperimentRun(cli, runId, options)).experiment);
+  } finally {
+    if (passesInput) cli.stdin.destroy();
+  }
+}
+
+/** The end of its input tells the application that the faults are over, so only the experiment may close it. */
+function passInputWithoutItsEnd(cli: CliContext, process: AttachedProcess, application: Application): void {
+  const write: AttachedProcess['write'] = (bytes, onDrain) => {
+    if (!application.isInputClosed) return process.write(bytes, onDrain);
+    printNote(cli, `warning: The faults ended before ${application.client.name} had read all input. It gets no more.`);
+  };
+  const onError = ({ message }: Error) => printNote(cli, `warning: The input could not be read: ${message}`);
+  pipeToStdin(cli.stdin, { write, endInput: () => undefined }, onError);
 }
 
 function showOutputBesideProgress(cli: CliContext, process: AttachedProcess): void {

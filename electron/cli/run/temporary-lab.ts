@@ -30,11 +30,16 @@ export async function withTemporaryLab<T>(
     const deployInput = await readDeployInput(cli, path, deployOptions);
     await checkClient(cli, deployInput, options);
     const { runId } = await startDeploy(cli, path, deployInput, deployOptions);
+    // A second Ctrl-C ends the process before the lab is destroyed.
+    const noteRemainingLab = () =>
+      printNote(cli, `The lab ${lab} remains. \`quorate destroy ${lab}\` or the next \`quorate run\` removes it.`);
+    process.once('exit', noteRemainingLab);
     try {
       await followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false });
       return await work(lab);
     } finally {
-      if (await destroyTemporaryLab(cli, lab)) printNote(cli, `The lab ${lab} was destroyed.`);
+      const hasExisted = await destroyTemporaryLab(cli, lab).finally(() => process.off('exit', noteRemainingLab));
+      if (hasExisted) printNote(cli, `The lab ${lab} was destroyed.`);
     }
   } finally {
     reservation.release();

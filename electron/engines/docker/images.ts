@@ -29,6 +29,14 @@ export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
   return response.Id !== undefined;
 }
 
+/** Whether an image that the engine has names a command or an entry point. */
+export async function hasOwnCommand(api: DockerApi, tag: string): Promise<boolean> {
+  const { Config: config } = await api.withClient({ purpose: `inspect the image ${tag}` }, (docker) =>
+    docker.getImage(tag).inspect(),
+  );
+  return [config.Entrypoint ?? [], config.Cmd ?? []].flat().length > 0;
+}
+
 /**
  * Pulls an image and reports its progress to `onLine`.
  * @throws LabError 'image/unavailable' when no registry has it or none can be reached

@@ -6,7 +6,7 @@ import type { AttachedProcess } from '../node-access.ts';
  */
 export function pipeToStdin(
   source: NodeJS.ReadableStream,
-  attached: AttachedProcess,
+  attached: Pick<AttachedProcess, 'write' | 'endInput'>,
   onError: (error: Error) => void = () => attached.endInput(),
 ): void {
   source.on('data', (bytes: Buffer) => {

@@ -40,6 +40,7 @@ export class Application {
   #end: { readonly at: Millis; readonly exitCode: number | null; readonly outcome: ApplicationOutcome } | null = null;
   /** Whether the application is expected to outlast a fault that is not in place yet. */
   #isFaultPending = false;
+  #isInputClosed = false;
   readonly #ready = deferred();
   readonly #ended = deferred();
   readonly #mask: (text: string) => string;
@@ -68,6 +69,10 @@ export class Application {
 
   get hasEnded(): boolean {
     return this.#end !== null;
+  }
+
+  get isInputClosed(): boolean {
+    return this.#isInputClosed;
   }
 
   /** The time limit for getting ready, and for exiting after the faults. */
@@ -110,6 +115,7 @@ export class Application {
 
   /** Closes the application's standard input, which tells it that the faults are over. */
   closeInput(): void {
+    this.#isInputClosed = true;
     this.#process?.endInput();
   }
 

@@ -6,7 +6,7 @@ import { Application } from './application.ts';
 import { planClientNode, type ClientDependencies } from './client-node.ts';
 
 /** Gets the streams of an application as soon as it runs. */
-type StreamListener = (process: AttachedProcess) => void;
+type StreamListener = (process: AttachedProcess, application: Application) => void;
 
 /** The service that runs the user's applications in client nodes, alone or for an experiment. */
 export class Applications {
@@ -29,7 +29,10 @@ export class Applications {
   async plan(lab: string, request: ApplicationRequest, signal = new AbortController().signal): Promise<Application> {
     const deps = await this.getLabDeps(lab);
     const planned = await planClientNode(deps, lab, request, signal);
-    return new Application(deps, planned, (process) => this.#listenersByLab.get(lab)?.(process));
+    const application: Application = new Application(deps, planned, (process) =>
+      this.#listenersByLab.get(lab)?.(process, application),
+    );
+    return application;
   }
 
   /** Starts an application outside any run, and records that in the command history. @throws LabError */

@@ -30,7 +30,7 @@ export function summariseOutcome(
   { name, exitCode, wasReady, ready = '', timeoutMs, lines }: OutcomeFacts,
 ): string {
   if (exitCode !== null && hasFailedToStart(lines))
-    return `${name} did not start: its image cannot run that program. For a command line, use \`sh -c\``;
+    return `${name} did not start: its image cannot run that program. A command line needs sh -c`;
   const limit = `${timeoutMs / 1000} s`;
   switch (outcome) {
     case 'passed':

@@ -63,7 +63,7 @@ export function listZoneMembers(lab: string, nodes: Parameters<typeof listZones>
     field: 'zone',
     fix:
       zones.length === 0
-        ? 'It was deployed without `--zones`.'
+        ? 'A lab gets zones from `--zones`, or from the key `zones` of its lab file.'
         : `It has ${formatList(zones.map(({ name }) => name))}.`,
   });
 }

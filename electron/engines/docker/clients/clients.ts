@@ -6,7 +6,7 @@ import type { AttachedProcess, NodeAccess } from '../../node-access.ts';
 import type { DockerApi } from '../api.ts';
 import { removeHelperContainer, startAttachedContainer } from '../attached-container.ts';
 import { copyIntoContainer } from '../files.ts';
-import { hasImage } from '../images.ts';
+import { hasImage, hasOwnCommand } from '../images.ts';
 import { inspectNodeOrClient, listClients } from '../list.ts';
 import { connectContainer } from '../networks.ts';
 import { startDockerNode } from '../nodes.ts';
@@ -39,7 +39,7 @@ export class DockerClients implements EngineClients {
 
   constructor(private readonly dependencies: DockerClientsDependencies) {}
 
-  async check({ image, mounts }: Pick<ClientSpec, 'image' | 'mounts'>): Promise<void> {
+  async check({ image, command, mounts }: Pick<ClientSpec, 'image' | 'command' | 'mounts'>): Promise<void> {
     const { api, kind, cli, isLocal } = this.dependencies;
     if (mounts.length > 0 && !isLocal)
       throw new LabError('input/invalid', 'The lab runs on another machine, which cannot mount a folder of this one.', {
@@ -51,11 +51,16 @@ export class DockerClients implements EngineClients {
       if (error instanceof LabError && error.code === 'engine/refused') return false;
       throw error;
     });
-    if (isPresent) return;
-    throw new LabError('input/unknown', `${kind === 'docker' ? 'Docker' : 'Podman'} has no image "${image}".`, {
-      field: 'image',
-      fix: `Build or pull it first. \`${cli} images\` lists the images that it has.`,
-    });
+    if (!isPresent)
+      throw new LabError('input/unknown', `${kind === 'docker' ? 'Docker' : 'Podman'} has no image "${image}".`, {
+        field: 'image',
+        fix: `Build or pull it first. \`${cli} images\` lists the images that it has.`,
+      });
+    if (command.length === 0 && !(await hasOwnCommand(api, image)))
+      throw new LabError('input/invalid', `The image "${image}" has no command of its own.`, {
+        field: 'command',
+        fix: 'Name the command to run.',
+      });
   }
 
   async create(spec: ClientSpec): Promise<FoundNode> {
