@@ -53,8 +53,9 @@ export function describeResult(result: ResultEntry): ResultDescription {
   if (result.figures === null) {
     const { how: earlyEnd, title: runTitle } = result.stop;
     const mark = earlyEnd === 'cancelled' ? 'stopped' : 'warn';
-    const subject = result.kind === 'proof' ? '' : runTitle;
     const [singularKindName] = words.kinds[result.kind];
+    // The kind is shown beside the subject.
+    const subject = result.kind === 'proof' ? '' : runTitle.replace(`${singularKindName}: `, '');
     return {
       mark,
       title: words.endedEarly.title(singularKindName, earlyEnd),

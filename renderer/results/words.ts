@@ -131,7 +131,7 @@ export const resultWords = {
       stale === 0 ? 'No write lost' : `No write lost, ${formatCountWithNoun(stale, 'stale read')}`,
     unknown: 'Unknown whether writes were lost',
     unchecked: 'The writes were not checked',
-    incomplete: 'ended early',
+    incomplete: 'incomplete',
     seed: (seed: number) => `seed ${String(seed)}`,
     defaults: 'default settings',
     findings: 'All findings',
@@ -147,6 +147,8 @@ export const resultWords = {
         'ended-early': 'exited before the first fault',
         interrupted: 'has no verdict',
       } satisfies Record<ApplicationOutcome, string>,
+      passedPartly: (name: string, missedCount: number) =>
+        `${name} passed, but missed ${formatCountWithNoun(missedCount, 'fault')}`,
       lead: (summary: string) => `${summary}. The figures are those of Quorate's own clients.`,
       timeline: "Your application's output",
       showAllLines: 'Show all stored lines',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationReport } from '../model/application.ts';
-import { buildApplicationTimeline, listApplicationFindings } from './application-text.ts';
+import { buildApplicationTimeline, listApplicationFindings, withMissedFaults } from './application-text.ts';
 
 const application: ApplicationReport = {
   name: 'app',
@@ -60,4 +60,13 @@ test.each([
   [{ outcome: 'passed', longestSilence: null }, /no fault/],
 ] as const)('explains %j', (changes, expected) => {
   expect(listFindings([], changes)).toEqual([expect.stringMatching(expected)]);
+});
+
+test('a verdict misses the faults that begin after it', () => {
+  const faults = [1000, 70_000].map(
+    (from) => ({ kind: 'node', title: `At ${from}`, nodes: [], from, inPlace: from, to: null }) as const,
+  );
+  expect(withMissedFaults(application, faults).missedFaults).toEqual(['At 70000']);
+  expect(withMissedFaults({ ...application, endedAt: 80_000 }, faults)).not.toHaveProperty('missedFaults');
+  expect(withMissedFaults({ ...application, outcome: 'hung' }, faults)).not.toHaveProperty('missedFaults');
 });

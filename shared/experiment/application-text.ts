@@ -22,6 +22,20 @@ export interface ApplicationTimelineRow {
 
 type ExperimentFacts = Pick<ExperimentView, 'faults' | 'gaps' | 'duration' | 'left'>;
 
+/** Adds the faults that an application's verdict says nothing about to its report. */
+export function withMissedFaults(application: ApplicationReport, faults: ExperimentView['faults']): ApplicationReport {
+  const missedFaults = listMissedFaults(application, faults);
+  return missedFaults.length === 0 ? application : { ...application, missedFaults };
+}
+
+function listMissedFaults(
+  { outcome, endedAt }: ApplicationReport,
+  faults: ExperimentView['faults'],
+): readonly string[] {
+  if ((outcome !== 'passed' && outcome !== 'failed') || endedAt === null) return [];
+  return faults.filter(({ from }) => from > endedAt).map(({ title }) => title);
+}
+
 /** Returns an application's longest pause in its output, if it has printed anything and the pause is notable. */
 export function findNotableSilence({
   longestSilence,
@@ -47,7 +61,7 @@ export function listApplicationFindings(view: ExperimentFacts, application: Appl
   const hasLeftEarly = hasOwnVerdict && endedAt !== null && endedAt < view.duration;
   return [
     ...describeSilence(view, application),
-    ...(hasLeftEarly ? [describeEarlyExit(view, name, endedAt)] : []),
+    ...(hasLeftEarly ? [describeEarlyExit(name, endedAt, listMissedFaults(application, view.faults))] : []),
     ...(outcome === 'not-ready' && lineCount === 0
       ? [`${name} printed nothing at all. It may buffer its output, as Python does without \`-u\`.`]
       : []),
@@ -64,8 +78,8 @@ export function listApplicationFindings(view: ExperimentFacts, application: Appl
   ];
 }
 
-function describeEarlyExit({ faults }: ExperimentFacts, name: string, endedAt: number): string {
-  const missedTitles = faults.filter(({ from }) => from > endedAt).map(({ title }) => `"${title}"`);
+function describeEarlyExit(name: string, endedAt: number, missedFaults: readonly string[]): string {
+  const missedTitles = missedFaults.map((title) => `"${title}"`);
   const missed = missedTitles.length === 0 ? 'the end of the faults' : formatList(missedTitles);
   return `${name} exited at ${formatExperimentTime(endedAt)}, so its verdict says nothing about ${missed}. Let it run until its standard input is closed.`;
 }
@@ -144,7 +158,11 @@ function listEvents(
       ...rowAt(kind === 'action' ? null : to, 'fault', `Ended: ${title}`),
     ]),
     ...listOutages(gaps).flatMap(({ from, to }) => [
-      ...rowAt(from, 'cluster', "Quorate's clients cannot write"),
+      ...rowAt(
+        from,
+        'cluster',
+        `A gap of ${formatExperimentDuration(to - from)} begins in the writes of Quorate's clients`,
+      ),
       ...rowAt(to < duration ? to : null, 'cluster', "Quorate's clients write again"),
     ]),
     ...rowAt(endedAt, 'application', summary ?? ''),

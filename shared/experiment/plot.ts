@@ -28,6 +28,10 @@ const latencyRangeMs = { min: 1, max: 10_000 } as const;
 /** The width of a character of a fault's title at 11 px, rounded up. */
 const characterWidthPx = 6.4;
 
+/** An application that outlasts the test clients by less leaves no empty part that looks like an outage. */
+const minOutlastingMs = 1000;
+const lanesEndLabel = 'Quorate has stopped writing';
+
 /** Results later in this list are drawn over earlier ones. */
 const drawingOrder = ['refused', 'acknowledged', 'unknown', 'lost'] as const;
 
@@ -82,6 +86,8 @@ export interface ExperimentPlot {
   /** Above the other lanes. Null without an application. */
   readonly application: ApplicationLane | null;
   readonly lanes: readonly PlotLane[];
+  /** Where the lanes end, which is before `right` if an application has outlasted them. The label is empty if it would not fit. */
+  readonly lanesEnd: { readonly x: number; readonly label: string };
   /** Each fault is shaded from `y`, the top of the row with its title, down to the plot's `bottom`. */
   readonly faults: readonly (HorizontalSpan &
     Pick<FaultSpan, 'kind' | 'title'> & {
@@ -129,6 +135,8 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     label: `${(index * tickIntervalMs) / 1000} s`,
   }));
   const gaps = view.gaps.map(({ from, to }) => toSpan(from, to, toX));
+  const lanesEndX = getPlottedDurationMs(view) > view.duration + minOutlastingMs ? toX(view.duration) : right;
+  const hasRoomForLabel = right - lanesEndX > (lanesEndLabel.length + 2) * characterWidthPx;
   return {
     width,
     height: bottom + sizesPx.timeAxis,
@@ -138,6 +146,7 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     bottom,
     application,
     lanes,
+    lanesEnd: { x: lanesEndX, label: hasRoomForLabel ? lanesEndLabel : '' },
     faults,
     gaps,
     ticks,

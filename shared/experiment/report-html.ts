@@ -154,15 +154,18 @@ function renderApplicationLane(
 }
 
 function renderLane(
-  { left, right }: ExperimentPlot,
-  { node, titleY, ticks, dots, stale: staleReads }: PlotLane,
+  { left, lanesEnd }: ExperimentPlot,
+  { node, titleY, top, bottom, ticks, dots, stale: staleReads }: PlotLane,
 ): readonly string[] {
   return [
     `<text class="lane" x="${left}" y="${titleY}">${escapeHtml(node)}</text>`,
     ...ticks.flatMap(({ y, label }) => [
-      `<line x1="${left}" x2="${right}" y1="${y}" y2="${y}"/>`,
+      `<line x1="${left}" x2="${lanesEnd.x}" y1="${y}" y2="${y}"/>`,
       `<text x="${left - 6}" y="${y + 4}" text-anchor="end">${label}</text>`,
     ]),
+    ...(lanesEnd.label === ''
+      ? []
+      : [`<text x="${lanesEnd.x + 8}" y="${(top + bottom) / 2 + 12}">${lanesEnd.label}</text>`]),
     dots.map(({ result, x, y }) => renderDot(result, x, y)).join(''),
     staleReads.map(({ x, y, height }) => renderBox('stale', x - 1, y, 2, height)).join(''),
   ];

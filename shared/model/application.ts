@@ -66,6 +66,8 @@ export const applicationReport = v.object({
   startedAt: v.number(),
   readyAt: v.nullable(v.number()),
   endedAt: v.nullable(v.number()),
+  /** The titles of the faults that began after it had exited with a verdict. Missing if there were none. */
+  missedFaults: v.exactOptional(list(v.string())),
   /** The longest period without output since it was ready. Null before that. */
   longestSilence: v.nullable(v.object({ from: v.number(), to: v.number() })),
   /** The number of lines that it has printed, including those that were not stored. */

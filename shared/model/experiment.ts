@@ -259,7 +259,14 @@ export const storedExperiment = v.object({
   latency: nullableNumber,
   /** Missing if the experiment had no application. */
   application: v.exactOptional(
-    v.object({ name: v.string(), image: v.string(), outcome: v.picklist(applicationOutcomes), summary: v.string() }),
+    v.object({
+      name: v.string(),
+      image: v.string(),
+      command: v.exactOptional(v.string()),
+      outcome: v.picklist(applicationOutcomes),
+      summary: v.string(),
+      missedFaults: applicationReport.entries.missedFaults,
+    }),
   ),
 });
 export type StoredExperiment = v.InferOutput<typeof storedExperiment>;
@@ -298,8 +305,10 @@ export function toStoredExperiment(view: ExperimentView): StoredExperiment | nul
       application: {
         name: application.name,
         image: application.image,
+        command: application.command,
         outcome: application.outcome ?? 'interrupted',
         summary: application.summary ?? '',
+        ...(application.missedFaults && { missedFaults: application.missedFaults }),
       },
     }),
   };

@@ -55,6 +55,8 @@ export interface Application {
   /** Null if it never got ready. */
   readonly readyAt: number | null;
   readonly endedAt: number | null;
+  /** The titles of the faults that began after it had passed or failed. Missing if there were none. */
+  readonly missedFaults?: readonly string[];
   /** Its longest period without output since it was ready. */
   readonly longestSilence: { readonly from: number; readonly to: number } | null;
   /** The number of lines that it has printed, apart from empty ones. */

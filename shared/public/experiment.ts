@@ -202,7 +202,11 @@ export interface ExperimentFigures extends ExperimentSubject, WriteCounts {
   readonly application?: {
     readonly name: string;
     readonly image: string;
+    /** As a line for a shell. Empty for the image's own command. */
+    readonly command?: string;
     readonly outcome: 'passed' | 'failed' | 'hung' | 'not-ready' | 'ended-early' | 'interrupted';
     readonly summary: string;
+    /** The titles of the faults that began after it had passed or failed. Missing if there were none. */
+    readonly missedFaults?: readonly string[];
   };
 }

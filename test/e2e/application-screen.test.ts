@@ -11,6 +11,8 @@ import { test } from './layout/test.ts';
 
 const report = { ...splitBrain('a1', false), application: hangingApplication };
 const { lab, name, title, description } = report;
+const schedule = { steps: ['Isolate the leader'], waits: 0, mayErase: false, firstFault: null, problems: [] };
+const preview: ExperimentPreview = { name, title, description, ...schedule };
 const client = (page: Page, clientName = 'app') => page.getByRole('button', { name: `Client ${clientName},` });
 
 test('the canvas draws a client with its connection, and its menu cuts it off', async ({ page }) => {
@@ -46,8 +48,6 @@ for (const nodes of [6, 50])
   });
 
 test('the Test sheet starts an experiment with an application, and its panel shows the verdict', async ({ page }) => {
-  const schedule = { steps: ['Isolate the leader'], waits: 0, mayErase: false, firstFault: null, problems: [] };
-  const preview: ExperimentPreview = { name, title, description, ...schedule };
   const server = await openView(page, labView(healthy), {
     'experiment.list': () => [{ name, title, description }],
     'experiment.preview': () => preview,
@@ -66,6 +66,7 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await sheet.getByLabel('More variables').fill("GREETING='a b'");
   await sheet.getByLabel('Time to get ready').fill('5m');
   await expect(sheet).toContainText('--during split-brain --ready connected --timeout 300s -- npm test');
+  await expect(sheet).toContainText('What your application writes meanwhile can be lost');
   await expectAccessible(page, 'the form of an application');
   const lines = hangingApplication.lines.slice(0, 22);
   const running = { ...hangingApplication, outcome: null, summary: null, endedAt: null, lines };
@@ -102,4 +103,32 @@ test("Results puts the application's lines between the faults, as text", async (
   await expect(rows.filter({ hasText: /\D10 orders/ })).toHaveCount(0);
   await article.getByRole('button', { name: 'Show all stored lines' }).click();
   await expect(rows.filter({ hasText: /\D10 orders/ })).toHaveCount(1);
+});
+
+test('a pass that missed a fault says so, and "Run again" asks for its file and keeps no other fields', async ({
+  page,
+}) => {
+  const application = { ...hangingApplication, outcome: 'passed', endedAt: 40_000, missedFaults: ['Promote'] } as const;
+  const fromFile = { ...report, name: 'mine', title: 'Mine', application };
+  const server = await openView(page, labView(healthy), {
+    'experiment.report': () => fromFile,
+    'experiment.list': () => [{ name, title, description }],
+    'experiment.preview': () => preview,
+  });
+  const sheet = await new LabPage(page).test('Experiment');
+  await sheet.getByLabel('Run my application').check();
+  await sheet.getByLabel('More variables').fill('OTHER=run');
+  await sheet.getByRole('button', { name: 'Cancel' }).click();
+  server.send('results', [
+    { kind: 'experiment', id: report.id, lab, at: Date.now(), figures: toStoredExperiment(fromFile)! },
+  ]);
+  await page.evaluate((hash) => void (location.hash = hash), `#/lab/${lab}/results/${report.id}`);
+  await expect(page.getByRole('heading', { level: 1, name: 'app passed, but missed 1 fault' })).toBeVisible();
+  await expect(page.getByRole('article').getByText('Quorate has stopped writing')).toHaveCount(3);
+  await page.getByRole('button', { name: 'Run again…' }).click();
+  await expect(sheet.getByRole('radio', { name: 'From a file' })).toBeChecked();
+  await expect(sheet.getByLabel('Command', { exact: true })).toHaveValue('npm test');
+  await expect(sheet.getByLabel('More variables')).toHaveValue('');
+  await expect(sheet).toContainText('A result stores only the image and the command.');
+  await expect(sheet.getByRole('button', { name: 'Run the experiment' })).toBeDisabled();
 });

@@ -132,6 +132,7 @@ export const applicationKeys: JsonKeys<ApplicationReport, Json.Application> = {
   startedAt: 'number',
   readyAt: 'number',
   endedAt: 'number',
+  missedFaults: ['text'],
   longestSilence: { from: 'number', to: 'number' },
   lineCount: 'number',
   lines: [{ ms: 'number', stream: 'text', text: 'text', omittedBefore: 'number' }],
@@ -187,7 +188,14 @@ export const experimentFiguresKeys: JsonKeys<StoredExperiment, Json.ExperimentFi
   withoutWrites: 'number',
   longestGap: 'number',
   latency: 'number',
-  application: { name: 'text', image: 'text', outcome: 'text', summary: 'text' },
+  application: {
+    name: 'text',
+    image: 'text',
+    command: 'text',
+    outcome: 'text',
+    summary: 'text',
+    missedFaults: ['text'],
+  },
 };
 
 /** The keys that `quorate recipe test --json` prints. */

@@ -126,7 +126,7 @@ export function formatExperimentComparison(experiments: readonly StoredExperimen
   const formatDuration = (ms: number | null) => (ms === null ? '-' : formatExperimentDuration(ms));
   const formatName = ({ name, seed, complete, application }: StoredExperiment) => {
     const seedSuffix = seed === undefined ? '' : ` ${seed}`;
-    return `${name}${seedSuffix}${complete ? '' : ' (ended early)'}${application === undefined ? '' : `, ${application.name}: ${application.outcome}`}`;
+    return `${name}${seedSuffix}${complete ? '' : ' (incomplete)'}${application === undefined ? '' : `, ${application.name}: ${application.outcome}`}`;
   };
   return formatTable([
     ['ID', 'EXPERIMENT', 'LAB', 'RECIPE', 'ACKNOWLEDGED', 'LOST', 'WITHOUT WRITES', 'MEDIAN', 'OLDEST READ'],

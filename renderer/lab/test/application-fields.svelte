@@ -6,8 +6,10 @@
   interface Props {
     form: ApplicationForm;
     errors: ParsedApplicationForm['errors'];
+    /** Whether the form was filled in from a stored result. */
+    isRepeat: boolean;
   }
-  let { form = $bindable(), errors }: Props = $props();
+  let { form = $bindable(), errors, isRepeat }: Props = $props();
 
   const words = labWords.test.application;
   const fields = ['image', 'command', 'ready', 'timeout', 'folder', 'variables'] as const;
@@ -20,6 +22,7 @@
     <span><b>{words.checkbox}</b> <span class="sub">{words.note}</span></span>
   </label>
   {#if form.isEnabled}
+    {#if isRepeat}<p class="sub t12">{words.repeatNote}</p>{/if}
     <div class="fields">
       {#each fields as field (field)}
         {@const error = errors[field]}

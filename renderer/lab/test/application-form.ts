@@ -1,6 +1,7 @@
 import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
 import { applicationTimeoutRange, type ApplicationRequest } from '../../../shared/model/application.ts';
 import { parseArguments } from '../../../shared/shell/parse-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.test.application;
@@ -19,6 +20,29 @@ export interface ApplicationForm {
   variables: string;
 }
 
+/** The form before anything is typed. */
+export const emptyApplicationForm: Readonly<ApplicationForm> = {
+  isEnabled: false,
+  image: '',
+  command: '',
+  ready: '',
+  timeout: '',
+  folder: '',
+  variables: '',
+};
+
+const splitWords = (line: string) => (line.trim() === '' ? [] : parseArguments(line.trim()));
+
+/** Returns the form that repeats a stored run. It keeps the typed fields only if they are about the same application. */
+export function fillApplicationForm(
+  typed: ApplicationForm,
+  { image, command }: Pick<ApplicationForm, 'image' | 'command'>,
+): ApplicationForm {
+  const isSameApplication =
+    typed.image.trim() === image && formatShellLine(splitWords(typed.command) ?? []) === command;
+  return { ...(isSameApplication ? typed : { ...emptyApplicationForm, image, command }), isEnabled: true };
+}
+
 /** The request of a form, or the errors of its fields. The request is also null while the image is missing. */
 export interface ParsedApplicationForm {
   readonly request: ApplicationRequest | null;
@@ -34,7 +58,6 @@ export function parseApplicationForm({
   folder,
   variables,
 }: ApplicationForm): ParsedApplicationForm {
-  const splitWords = (line: string) => (line.trim() === '' ? [] : parseArguments(line.trim()));
   const [argv, assignments] = [splitWords(command), splitWords(variables)];
   const areAssignmentsValid = assignments?.every((text) => /^[^\s=]+=/.test(text)) === true;
   // The backend's working folder means nothing to the user of the app.

@@ -59,12 +59,19 @@
     ) ?? [],
   );
   /**
-   * The selected option: the user's pick, or else the shipped experiment that is preset or listed first. Null while the
-   * list is loading.
+   * The selected option: the user's pick, or else the experiment that is preset or listed first. A preset one that is
+   * not shipped came from a file. Null while the list is loading.
    */
   const selectedOption = $derived.by(() => {
     if (userPick !== null || shippedList.value === null) return userPick;
-    const first = shippedExperiments.find(({ name }) => name === preset.shippedExperimentName) ?? shippedExperiments[0];
+    const { experiment } = preset;
+    if (experiment !== undefined) {
+      const isShipped = shippedExperiments.some(
+        ({ name, title }) => name === experiment.name && title === experiment.title,
+      );
+      return isShipped ? { shipped: experiment.name } : 'file';
+    }
+    const [first] = shippedExperiments;
     return first === undefined ? 'seed' : { shipped: first.name };
   });
   /** The experiment to run. Null while no file is chosen, or the seed is invalid. */
@@ -159,7 +166,11 @@
       </Choice>
     </div>
   {/snippet}
-  <ApplicationFields bind:form={tests.applicationForm} errors={applicationErrors} />
+  <ApplicationFields
+    bind:form={tests.applicationForm}
+    errors={applicationErrors}
+    isRepeat={preset.application !== undefined && preset.application !== 'typed'}
+  />
   {#if preview.value !== null && source !== null}
     {@const { title, description, steps, waits: totalWaitMs, problems, mayErase, firstFault } = preview.value}
     {#if problems.length > 0}
@@ -179,7 +190,7 @@
         {/if}
         <dt>{commonWords.dataHeading}</dt>
         <dd>
-          {#if !force}<p>{words.dataNote}</p>{/if}
+          {#if !force}<p>{hasApplication ? commonWords.application.dataNote : words.dataNote}</p>{/if}
           {#if mayErase}
             <label>
               <input type="checkbox" checked={force} onchange={() => (forcedSource = force ? null : source)} />

@@ -5,7 +5,7 @@ import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import type { ApplicationForm } from './application-form.ts';
+import { emptyApplicationForm, fillApplicationForm, type ApplicationForm } from './application-form.ts';
 import { showTrial } from './show-trial.ts';
 
 const words = labWords.test;
@@ -18,11 +18,12 @@ export interface TestPreset {
   readonly kind: (typeof testKinds)[number];
   /** The fault of a drill. */
   readonly fault?: DrillFault;
-  readonly shippedExperimentName?: string;
+  /** A shipped experiment, or one that came from a file. */
+  readonly experiment?: { readonly name: string; readonly title: string };
   /** The seed of an experiment with random faults. */
   readonly seed?: number;
-  /** Set for an experiment with the user's application. The form keeps its last image if this one is empty. */
-  readonly applicationImage?: string;
+  /** The application of an earlier result, or `typed` for the one that the form already has. */
+  readonly application?: Pick<ApplicationForm, 'image' | 'command'> | 'typed';
 }
 
 /**
@@ -34,12 +35,12 @@ export function getPresetForResult(result: ResultEntry): TestPreset {
     return { kind: 'drill', ...(result.figures === null ? {} : { fault: result.figures.fault }) };
   if (result.kind !== 'experiment') return { kind: 'proof' };
   if (result.figures === null) return { kind: 'experiment' };
-  const { name, seed, application } = result.figures;
+  const { name, title, seed, application } = result.figures;
   const isRandom = seed != null;
   return {
     kind: 'experiment',
-    ...(isRandom ? { seed } : { shippedExperimentName: name }),
-    ...(application && { applicationImage: application.image }),
+    ...(isRandom ? { seed } : { experiment: { name, title } }),
+    ...(application && { application: { image: application.image, command: application.command ?? '' } }),
   };
 }
 
@@ -48,15 +49,7 @@ export class TestState {
   /** The sheet's current preset, or null while it is closed. */
   sheetPreset = $state.raw<TestPreset | null>(null);
   /** It outlasts the sheet, so that a run can be repeated with one change. */
-  applicationForm = $state<ApplicationForm>({
-    isEnabled: false,
-    image: '',
-    command: '',
-    ready: '',
-    timeout: '',
-    folder: '',
-    variables: '',
-  });
+  applicationForm = $state<ApplicationForm>({ ...emptyApplicationForm });
 
   constructor(
     private readonly shell: Shell,
@@ -77,9 +70,11 @@ export class TestState {
   /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
   readonly open = (preset: TestPreset = { kind: 'drill' }): void => {
     this.lab.pastViews.returnToLive();
-    const { applicationImage: image, ...otherChoices } = preset;
-    if (image !== undefined) Object.assign(this.applicationForm, { isEnabled: true }, image === '' ? {} : { image });
-    this.sheetPreset = otherChoices;
+    const { application, experiment, seed } = preset;
+    if (application === 'typed') this.applicationForm.isEnabled = true;
+    else if (application !== undefined) this.applicationForm = fillApplicationForm(this.applicationForm, application);
+    else if (experiment !== undefined || seed !== undefined) this.applicationForm.isEnabled = false;
+    this.sheetPreset = preset;
   };
 
   readonly close = (): void => {
@@ -115,7 +110,7 @@ export class TestState {
       buildEntry('experiment', words.experiment.paletteTitle, words.experiment.searchKeywords, { kind: 'experiment' }),
       buildEntry('application', words.application.paletteTitle, words.application.searchKeywords, {
         kind: 'experiment',
-        applicationImage: '',
+        application: 'typed',
       }),
     ];
   }

@@ -74,12 +74,13 @@
           />
         {/each}
       {/if}
-      {#each plot.lanes as { node, titleY, ticks, stale: staleReads } (node)}
+      {#each plot.lanes as { node, titleY, top, bottom, ticks, stale: staleReads } (node)}
         <text class="lane" x={plot.left} y={titleY}>{node}</text>
         {#each ticks as { y, label } (label)}
-          <line x1={plot.left} x2={plot.right} y1={y} y2={y} />
+          <line x1={plot.left} x2={plot.lanesEnd.x} y1={y} y2={y} />
           <text x={plot.left - 6} y={y + 4} text-anchor="end">{label}</text>
         {/each}
+        <text x={plot.lanesEnd.x + 8} y={(top + bottom) / 2 + 12}>{plot.lanesEnd.label}</text>
         <path class="stale" d={staleReads.map(({ x, y, height }) => `M${x} ${y}v${height}`).join('')} />
       {/each}
       {#each pathsByResult as { result, d } (result)}<path class={result} {d} />{/each}
@@ -151,7 +152,7 @@
     stroke-width: 2;
   }
   .stdout {
-    stroke: var(--accent);
+    stroke: var(--ink-2);
   }
   .stderr {
     stroke: var(--danger);

@@ -12,6 +12,8 @@ const words = resultWords.experiment;
 function describeOutcome(stored: StoredExperiment): ResultOutcome {
   const { verdict, lost: lostCount, acknowledged: acknowledgedCount, staleReads, complete: ranToEnd } = stored;
   const { application } = stored;
+  if (application?.outcome === 'passed' && application.missedFaults !== undefined)
+    return { mark: 'warn', title: words.application.passedPartly(application.name, application.missedFaults.length) };
   if (application !== undefined)
     return {
       mark: applicationMarks[application.outcome],

@@ -1,3 +1,4 @@
+import { withMissedFaults } from '../../../../shared/experiment/application-text.ts';
 import { listLabLinks } from '../../../../shared/links/reach.ts';
 import type { ExperimentReport, ExperimentView } from '../../../../shared/model/experiment.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
@@ -63,6 +64,7 @@ export function buildExperimentView(
   const successfulRead = finalRead !== null && 'rowsBySeries' in finalRead ? finalRead : null;
   const rowsByNode = successfulRead === null ? null : getRowsByClientNode(trial, successfulRead.rowsBySeries);
   const application = progress.application?.buildReport(startedAt) ?? undefined;
+  const faults = trial.timeline.listSpans(startedAt ?? 0);
   const analysis = checkHistory(histories, rowsByNode, durationMs);
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
@@ -83,7 +85,7 @@ export function buildExperimentView(
     why: finalRead !== null && analysis.verdict === 'unknown' ? explainUnknownVerdict(finalRead) : null,
     complete: isScheduleComplete,
     ...(progress.sleep === undefined ? {} : { interruption: describeSuspension(progress.sleep) }),
-    faults: trial.timeline.listSpans(startedAt ?? 0),
+    faults,
     writes: analysis.writes,
     lost: analysis.lost,
     gaps: analysis.gaps,
@@ -102,7 +104,7 @@ export function buildExperimentView(
     stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // `left` lists what the rollback could not undo.
     left: trial.rollbackFailures.map(describeRollbackFailure),
-    ...(application && { application }),
+    ...(application && { application: withMissedFaults(application, faults) }),
   };
 }
 

@@ -75,7 +75,7 @@ export function buildFaultGuardSteps(lab: TrialLab, impact: FaultImpact, consent
   const comparer = lab.recipe.createComparer?.(lab);
   if (comparer === undefined) return [];
   const changes = listFaultChanges(lab, impact);
-  return buildGuardSteps('guard', { changes, comparer, consent }, 'Check that your data survives the faults');
+  return buildGuardSteps('guard', { changes, comparer, consent }, 'Check that your existing data survives the faults');
 }
 
 /** The time that a failover manager has to replace a lost primary. */
