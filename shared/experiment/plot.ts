@@ -86,7 +86,7 @@ export interface ExperimentPlot {
   /** Above the other lanes. Null without an application. */
   readonly application: ApplicationLane | null;
   readonly lanes: readonly PlotLane[];
-  /** Where the lanes end, which is before `right` if an application has outlasted them. The label is empty if it would not fit. */
+  /** Where the lanes end: before `right` if an application outlasts them. The label is empty if it would not fit. */
   readonly lanesEnd: { readonly x: number; readonly label: string };
   /** Each fault is shaded from `y`, the top of the row with its title, down to the plot's `bottom`. */
   readonly faults: readonly (HorizontalSpan &

@@ -33,7 +33,7 @@ export const emptyApplicationForm: Readonly<ApplicationForm> = {
 
 const splitWords = (line: string) => (line.trim() === '' ? [] : parseArguments(line.trim()));
 
-/** Returns the form that repeats a stored run. It keeps the typed fields only if they are about the same application. */
+/** Returns the form that repeats a stored run. It keeps the typed fields only for the same application. */
 export function fillApplicationForm(
   typed: ApplicationForm,
   { image, command }: Pick<ApplicationForm, 'image' | 'command'>,
