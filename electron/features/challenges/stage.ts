@@ -98,6 +98,7 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
     new LabError('command/failed', 'The data of the challenge could not be written.', {
       detail: client.lastFailureOutput.join('\n'),
     });
+  const { workingNodes } = client;
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure();
   const rowNumbers: number[] = [];
   const writeOn = async (node: string) => {
@@ -106,7 +107,7 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
     rowNumbers.push(rowNumber);
   };
   await waitForAll(client.lab.clientNodes.map(writeOn));
-  if ((await client.findNodesMissingWrite(rowNumbers.at(-1) ?? 0)).length > 0) throw createFailure();
+  if ((await client.findNodesMissingWrite(rowNumbers.at(-1) ?? 0, workingNodes)).length > 0) throw createFailure();
   return rowNumbers;
 }
 

@@ -212,6 +212,18 @@ describe('a recipe fails', () => {
     expect(checks(report)[0]).toContain(`canary/writes | ${what} |`);
   });
 
+  test('if a replica stops working before it has the first write', async () => {
+    const stopReplica = (one: SimulatedBackend) => () => {
+      for (const cluster of one.labs.values()) cluster.change('node-3', { serves: false });
+      return null;
+    };
+    const { report } = await tested({
+      only: ['troubles/node-killed'],
+      prepare: (one) => one.overrides.set('write', stopReplica(one)),
+    });
+    expect(checks(report)).toEqual(['troubles/node-killed | writing to the healthy lab | it works | it fails']);
+  });
+
   test('if a failover loses earlier writes', async () => {
     const { report } = await tested({ flaws: { losesWrites: true }, only: ['verdict/healthy'] });
     expect(checks(report)).toEqual(['verdict/healthy | kill node-1 (leader) | writes go on | 1 earlier write is gone']);

@@ -79,6 +79,11 @@ export class CanaryClient {
     return new LabRoles(this.recipe, this.lab.view);
   }
 
+  /** The nodes whose replica works now. */
+  get workingNodes(): readonly string[] {
+    return listWorkingNodes(this.roles.database);
+  }
+
   /** Returns a write number that has not been used yet. */
   nextWriteNumber(): number {
     return ++this.#lastWriteNumber;
@@ -164,12 +169,13 @@ export class CanaryClient {
 
   /**
    * Waits until all working replicas have this write.
+   * @param requiredNodes nodes that must get it even if they stop working meanwhile
    * @returns the nodes that are still missing it on timeout
    */
-  async findNodesMissingWrite(writeNumber: number): Promise<readonly string[]> {
+  async findNodesMissingWrite(writeNumber: number, requiredNodes: readonly string[] = []): Promise<readonly string[]> {
     const confirmedNodes: string[] = [];
     const listUnconfirmed = () =>
-      listWorkingNodes(this.roles.database).filter((node) => !confirmedNodes.includes(node));
+      [...new Set([...this.workingNodes, ...requiredNodes])].filter((node) => !confirmedNodes.includes(node));
     await this.#retry(async () => {
       confirmedNodes.push(...(await this.findNodesWithWrite(writeNumber, listUnconfirmed())));
       return listUnconfirmed().length === 0;

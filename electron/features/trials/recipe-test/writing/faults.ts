@@ -35,6 +35,8 @@ export async function prepareLabWithWrite(
   shape: LabShape,
 ): Promise<CanaryClient> {
   const client = new CanaryClient(recipe, await labFixture.getHealthyLab(shape));
+  // After an earlier case, a standby can look healthy until it notices that its connection is dead.
+  const { workingNodes } = client;
   reportProgress('writing to the healthy lab');
   const createFailure = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailureOutput.join('\n') });
@@ -42,7 +44,7 @@ export async function prepareLabWithWrite(
   const firstWriteNumber = await client.write();
   if (firstWriteNumber === null)
     throw createFailure(`No write works, although the headline is ${quoteHeadline(client.lab)}.`);
-  const nodesMissingWrite = await client.findNodesMissingWrite(firstWriteNumber);
+  const nodesMissingWrite = await client.findNodesMissingWrite(firstWriteNumber, workingNodes);
   if (nodesMissingWrite.length > 0)
     throw createFailure(`${describeNodesMissingWrite(nodesMissingWrite)} in a healthy lab.`);
   client.expectedWrites.add(firstWriteNumber);
