@@ -23,8 +23,10 @@ const startingPollCount = 40;
 export class NorthdSource extends PolledSource {
   /** northd's status, or the reason why it does not respond. Null before the initial poll. */
   state: NorthdStatus | UnresponsiveReason | null = null;
-  /** The script that has started northd. It is only read while northd lacks a connection, and is null otherwise. */
+  /** The script that has started northd. It is read once for each process, and again while that lacks a connection. */
   runScript: string | null = null;
+  /** The command line of the process for which the script was read. */
+  #argvAtScriptRead: readonly string[] | null = null;
   readonly #daemonConnection: DaemonConnection;
   #pollCount = 0;
 
@@ -64,10 +66,14 @@ export class NorthdSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     const responses = await this.#daemonConnection.query('status', 'nb-connection-status', 'sb-connection-status');
-    const isUnresponsive = typeof responses === 'string';
-    const state = isUnresponsive ? responses : parseNorthdStatus(responses, this.#daemonConnection.argv);
-    const lacksConnection = typeof state !== 'string' && !(state.isConnectedTo.nb && state.isConnectedTo.sb);
-    this.runScript = lacksConnection ? await this.#daemonConnection.readRunScript() : null;
+    const { argv } = this.#daemonConnection;
+    const state = typeof responses === 'string' ? responses : parseNorthdStatus(responses, argv);
+    if (typeof state === 'string') this.runScript = null;
+    // northd also says `connected` of a wrong port, such as that of Raft, so its repair can need the script then too.
+    else if (argv !== this.#argvAtScriptRead || !(state.isConnectedTo.nb && state.isConnectedTo.sb)) {
+      this.runScript = await this.#daemonConnection.readRunScript();
+      this.#argvAtScriptRead = argv;
+    }
     this.state = state;
     this.#pollCount += 1;
   }
