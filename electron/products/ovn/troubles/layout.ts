@@ -39,16 +39,18 @@ export const removeRemoteScript = (layout: OvnLayout): string =>
   `${appctlScript(layout)} ovsdb-server/remove-remote ${layout.remote}`;
 
 /**
- * Returns a script that moves the Northbound's file to a small file system (/dev/shm), restarts the server, and fills
- * that file system. The restarted server must still be able to write its new term, so the script waits until the server
- * knows its leader before it fills the disk.
+ * Returns a script that moves the Northbound's file to a small file system (/dev/shm), and restarts the server. It
+ * waits until the server knows its leader, and thus has written its new term.
  */
-export const fillNorthboundDiskScript = (layout: OvnLayout): string => `${layout.stopCommand}
+export const moveNorthboundToSmallDiskScript = (layout: OvnLayout): string => `${layout.stopCommand}
 mv ${layout.dataDir}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.dataDir}/
 ${layout.startCommand}
 wait-for ${layout.runDir}/ovnnb_db.ctl
-while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
-${fillSmallDiskScript}`;
+while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done`;
+
+/** Returns a script that moves the Northbound's file to a small file system, and fills that. */
+export const fillNorthboundDiskScript = (layout: OvnLayout): string =>
+  `${moveNorthboundToSmallDiskScript(layout)}\n${fillSmallDiskScript}`;
 
 /**
  * Returns a script that makes the server with this address the leader. It runs on all nodes at once: whichever server

@@ -1,11 +1,11 @@
-import { blockPortScript } from '../../../core/recipes/troubles/common.ts';
+import { blockPortScript, fillSmallDiskScript } from '../../../core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import {
   marginTrouble,
   dependsOnNodes,
   survivesOnlyFollowerLoss,
 } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import { fillNorthboundDiskScript, moveLeadershipScript, bulkWriteScript, type OvnLayout } from './layout.ts';
+import { moveNorthboundToSmallDiskScript, moveLeadershipScript, bulkWriteScript, type OvnLayout } from './layout.ts';
 
 /**
  * Builds the troubles that check the headline's fault tolerance (`margin`) where it depends on which Raft servers could
@@ -30,8 +30,10 @@ export const raftMarginTroubles = (layout: OvnLayout): readonly Trouble[] => [
     name: 'leader-disk-full',
     title: 'The disk of the leader is full',
     stage: [
-      { on: 'follower', run: fillNorthboundDiskScript(layout) },
+      { on: 'follower', run: moveNorthboundToSmallDiskScript(layout) },
       { on: 'all', run: moveLeadershipScript(layout, 'nb', '$followerAddress') },
+      // A server on a full disk may be unable to write the term in which it would lead.
+      { on: 'follower', run: fillSmallDiskScript },
       { on: 'leader', run: bulkWriteScript },
     ],
     margin: dependsOnNodes('leader', 'other'),
