@@ -78,8 +78,9 @@ export const testWords = {
       badVariables: 'Write each as NAME=VALUE, with quotes around spaces.',
       badTimeout: (reason: string) => `It ${reason}.`,
       relativeFolder: 'Write the full path.',
-      dataNote: 'Your existing data is protected. What your application writes meanwhile can be lost in a failover.',
-      repeatNote: 'A result stores only the image and the command. Check the other fields.',
+      dataNote:
+        'Quorate erases only its own test rows. What your application writes meanwhile can be lost in a failover.',
+      repeatNote: 'A result stores only the image and the command. Its secrets are masked, so check all fields.',
     },
 
     experiment: {
