@@ -28,7 +28,7 @@ const latencyRangeMs = { min: 1, max: 10_000 } as const;
 /** The width of a character of a fault's title at 11 px, rounded up. */
 const characterWidthPx = 6.4;
 
-/** An application that outlasts the test clients by less leaves no empty part that looks like an outage. */
+/** If an application runs this much longer than the test clients, their empty lanes would look like an outage. */
 const minOutlastingMs = 1000;
 const lanesEndLabel = 'Quorate has stopped writing';
 
@@ -86,7 +86,7 @@ export interface ExperimentPlot {
   /** Above the other lanes. Null without an application. */
   readonly application: ApplicationLane | null;
   readonly lanes: readonly PlotLane[];
-  /** Where the lanes end: before `right` if an application outlasts them. The label is empty if it would not fit. */
+  /** The right edge of the test clients' lanes, and the text after it. The text is empty if it would not fit. */
   readonly lanesEnd: { readonly x: number; readonly label: string };
   /** Each fault is shaded from `y`, the top of the row with its title, down to the plot's `bottom`. */
   readonly faults: readonly (HorizontalSpan &

@@ -25,7 +25,7 @@ export class NorthdSource extends PolledSource {
   state: NorthdStatus | UnresponsiveReason | null = null;
   /** The script that has started northd. It is read once for each process, and again while that lacks a connection. */
   runScript: string | null = null;
-  /** The command line of the process for which the script was read. */
+  /** Identifies the process for which the script was read: each connection to northd has its own array. */
   #argvAtScriptRead: readonly string[] | null = null;
   readonly #daemonConnection: DaemonConnection;
   #pollCount = 0;
@@ -69,13 +69,17 @@ export class NorthdSource extends PolledSource {
     const { argv } = this.#daemonConnection;
     const state = typeof responses === 'string' ? responses : parseNorthdStatus(responses, argv);
     if (typeof state === 'string') this.runScript = null;
-    // northd also says `connected` of a wrong port, such as that of Raft, so its repair can need the script then too.
-    else if (argv !== this.#argvAtScriptRead || !(state.isConnectedTo.nb && state.isConnectedTo.sb)) {
-      this.runScript = await this.#daemonConnection.readRunScript();
-      this.#argvAtScriptRead = argv;
-    }
+    else await this.#updateRunScript(state, argv);
     this.state = state;
     this.#pollCount += 1;
+  }
+
+  /** A connected northd can need a repair too, because it also reports a wrong port, such as Raft's, as connected. */
+  async #updateRunScript({ isConnectedTo }: NorthdStatus, argv: readonly string[]): Promise<void> {
+    const isNewProcess = argv !== this.#argvAtScriptRead;
+    if (!isNewProcess && isConnectedTo.nb && isConnectedTo.sb) return;
+    this.runScript = await this.#daemonConnection.readRunScript();
+    this.#argvAtScriptRead = argv;
   }
 
   protected afterPoll(): void {
