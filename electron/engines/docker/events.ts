@@ -111,11 +111,12 @@ async function followEvents(
     signal,
   });
   const labCache = new LabLookupCache(api);
-  await labCache.loadNetworks();
+  const networksLoaded = labCache.loadNetworks();
   const stop = () => stream.destroy();
   signal.addEventListener('abort', stop, { once: true });
-  // Events are processed sequentially, so that they stay in order although some need a lookup.
-  let queue = Promise.resolve();
+  // Events are processed sequentially, so that they stay in order although some need a lookup. The stream is read at
+  // once, since it can break during the listing, as it does while Docker Desktop wakes up.
+  let queue = networksLoaded.catch(() => undefined);
   let partialLine = '';
   stream.setEncoding('utf8');
   stream.on('data', (text: string) => {
@@ -132,8 +133,15 @@ async function followEvents(
   stream.on('error', stop);
   stream.once('close', () => {
     signal.removeEventListener('abort', stop);
-    if (!signal.aborted) void queue.then(onEnd, onEnd);
+    const end = () => signal.aborted || onEnd();
+    // If the listing fails, its error tells the caller instead.
+    void networksLoaded.then(
+      () => queue.then(end, end),
+      () => undefined,
+    );
   });
+  if (signal.aborted) stop();
+  await networksLoaded;
 }
 
 /**
