@@ -2,7 +2,10 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { deferred } from '../../lib/deferred.ts';
+import { probeEngines } from './probe.ts';
 import { createContainerTarget, detectEngine, createNotReadyError } from './detect.ts';
 import type { HostEnvironment } from '../../lib/host.ts';
 
@@ -116,14 +119,62 @@ describe('detectEngine', () => {
     expect(health).toMatchObject({ state: 'stopped', engine: 'docker', tried: [`${socket}: connection refused`] });
   });
 
-  it('gives up on an engine that does not respond within 6 s', async () => {
-    const socket = join(home, 'docker.sock');
-    await serve(socket, () => undefined);
-    const began = Date.now();
-    const { health } = await detectEngine(host({ DOCKER_HOST: `unix://${socket}` }));
-    expect(health).toMatchObject({ state: 'stopped', tried: [`${socket}: no response within 6 s`] });
-    expect(Date.now() - began).toBeLessThan(7500);
-  }, 10_000);
+  describe('with a socket that accepts the connection and does not respond yet', () => {
+    /** Serves a socket whose first request waits. Resolves with the function that answers it. */
+    const serveSleeping = async (socket: string) => {
+      const { promise, resolve } = deferred<() => void>();
+      await serve(socket, (request, response) => {
+        const answer = () => engine('Engine')(request, response);
+        if (request.url === '/version') resolve(answer);
+        else answer();
+      });
+      return { requested: promise };
+    };
+    beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+    afterEach(() => void vi.useRealTimers());
+
+    it('waits for the 10 s in which Docker Desktop wakes up', async () => {
+      const socket = join(home, 'docker.sock');
+      const { requested } = await serveSleeping(socket);
+      const detecting = detectEngine(host({ DOCKER_HOST: `unix://${socket}` }));
+      const answer = await requested;
+      await vi.advanceTimersByTimeAsync(10_500);
+      answer();
+      const found = await detecting;
+      expect(found.health.state).toBe('ready');
+      await found.close();
+    });
+
+    it('gives up after 15 s', async () => {
+      const socket = join(home, 'docker.sock');
+      const { requested } = await serveSleeping(socket);
+      const detecting = detectEngine(host({ DOCKER_HOST: `unix://${socket}` }));
+      await requested;
+      await vi.advanceTimersByTimeAsync(15_000);
+      const { health } = await detecting;
+      expect(health).toMatchObject({ state: 'stopped', tried: [`${socket}: no response within 15 s`] });
+    });
+
+    it('gives up after 6 s if an earlier engine has responded', async () => {
+      const sockets = ['first.sock', 'second.sock'].map((name) => join(home, name));
+      await serve(sockets[0] ?? '', engine('Engine'));
+      const { requested } = await serveSleeping(sockets[1] ?? '');
+      const timers = vi.spyOn(globalThis, 'setTimeout');
+      const candidates = sockets.map(
+        (socketPath) =>
+          ({ kind: 'docker', targetName: 'docker', displayAddress: socketPath, endpoint: { socketPath } }) as const,
+      );
+      const probing = probeEngines(candidates, host({}));
+      await requested;
+      while (!timers.mock.calls.some(([, delay]) => delay === 6000)) await setImmediate();
+      await vi.advanceTimersByTimeAsync(6000);
+      expect(await probing).toMatchObject([
+        { result: { health: { state: 'ready' } } },
+        { result: { outcome: 'silent', reason: 'no response within 6 s' } },
+      ]);
+      timers.mockRestore();
+    });
+  });
 
   it('uses the first engine that responds and reports what was tried before it', async () => {
     const runtime = home;

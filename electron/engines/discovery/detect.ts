@@ -6,7 +6,13 @@ import { explainDiscoveryFailure } from './explain-failure.ts';
 import { hasProgram, thisHost, type HostEnvironment } from '../../lib/host.ts';
 import type { DetectedEngine, EngineTarget } from '../target.ts';
 import { hasUsedPodman, startPodmanService } from './podman-service.ts';
-import { isLocalCandidate, probeEngine, type EngineProbeSuccess, type EngineProbeFailure } from './probe.ts';
+import {
+  isLocalCandidate,
+  probeEngine,
+  probeEngines,
+  type EngineProbeSuccess,
+  type EngineProbeFailure,
+} from './probe.ts';
 import {
   addressVariables,
   findEngineCandidates,
@@ -18,7 +24,7 @@ import {
 
 /**
  * Discovers the default container engine. Probes all candidates (addresses at which an engine might listen)
- * concurrently, and uses the first in list order that responds within 6 s. If none responds and Podman is installed
+ * concurrently, and uses the first in list order that responds in time. If none responds and Podman is installed
  * (Linux), starts its API service as a child process, unless the user has chosen a specific engine or set
  * `QUORATE_ENGINE=docker`. Does not throw if there is no engine.
  */
@@ -78,9 +84,7 @@ async function probeCandidates(
   canStartPodman: boolean,
 ): Promise<DetectedEngine> {
   const failures: EngineProbeFailure[] = [];
-  const results = await Promise.all(
-    candidates.map(async (candidate) => ({ candidate, result: await probeEngine(candidate, host) })),
-  );
+  const results = await probeEngines(candidates, host);
   const enginesByIdentity = new Map<string, DetectedEngine>();
   for (const { candidate, result } of results) {
     if (isProbeFailure(result)) failures.push(result);
@@ -167,10 +171,7 @@ async function startPodman(
   try {
     const service = await startPodmanService(host.env);
     const candidate = { ...childService, endpoint: { socketPath: service.socketPath } };
-    let result = await probeEngine(candidate, host);
-    const hasTimedOut = isProbeFailure(result) && result.outcome === 'silent';
-    // On a busy machine, a service that has just started can miss the first deadline, so probe once more.
-    if (hasTimedOut) result = await probeEngine(candidate, host);
+    const result = await probeEngine(candidate, host);
     if (isProbeFailure(result)) {
       await service.close();
       return result;

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from '../docker/address.ts';
 import { DockerApi } from '../docker/api.ts';
-import { readEngineFacts, type EngineFacts } from '../docker/health.ts';
+import { getResponseTimeoutMs, readEngineFacts, type EngineFacts } from '../docker/health.ts';
 import type { HostEnvironment } from '../../lib/host.ts';
 import type { EngineCandidate } from './sockets.ts';
 import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
@@ -27,19 +27,42 @@ export interface EngineProbeFailure extends Pick<EngineCandidate, 'displayAddres
   readonly fix?: string;
 }
 
+/** How long a candidate may take to respond if an earlier one has responded already. */
+const furtherEngineTimeoutMs = 6000;
+
+/**
+ * Probes candidates concurrently, and returns their results in the same order. Once one has responded, the later ones
+ * get no time to wake up, because a socket that hangs would delay every command.
+ */
+export async function probeEngines(
+  candidates: readonly EngineCandidate[],
+  host: HostEnvironment,
+): Promise<readonly { candidate: EngineCandidate; result: EngineProbeSuccess | EngineProbeFailure }[]> {
+  const aborts = candidates.map(() => new AbortController());
+  const timers: NodeJS.Timeout[] = [];
+  const probing = candidates.map(async (candidate, index) => {
+    const result = await probeEngine(candidate, host, aborts[index]?.signal);
+    const abortLaterProbes = () => aborts.slice(index + 1).forEach((abort) => abort.abort());
+    if (!isFailure(result)) timers.push(setTimeout(abortLaterProbes, furtherEngineTimeoutMs));
+    return { candidate, result };
+  });
+  return Promise.all(probing).finally(() => timers.forEach(clearTimeout));
+}
+
 /**
  * Queries the engine at a candidate address, and returns its facts or the reason why it cannot be used. A socket or TCP
- * address is queried directly, and an SSH address through a tunnel. Takes at most 12 s, plus 10 s to log in when the
- * engine is behind SSH.
+ * address is queried directly, and an SSH address through a tunnel. Takes at most 30 s.
+ * @param signal ends the wait for a direct connection early
  */
 export async function probeEngine(
   candidate: EngineCandidate,
   host: HostEnvironment,
+  signal?: AbortSignal,
 ): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const { endpoint } = candidate;
   if (host.platform !== 'win32' && 'socketPath' in endpoint && isSocketMissing(endpoint.socketPath))
     return buildMissingSocketFailure(candidate);
-  if (!('ssh' in endpoint)) return queryEngine(candidate, endpoint, /* closeTunnel */ () => Promise.resolve());
+  if (!('ssh' in endpoint)) return queryEngine(candidate, endpoint, /* closeTunnel */ () => Promise.resolve(), signal);
   const { ssh } = endpoint;
   if (host.platform === 'win32')
     return {
@@ -94,6 +117,7 @@ async function queryEngine(
   candidate: EngineCandidate,
   address: DockerAddress,
   closeTunnel: () => Promise<void>,
+  signal?: AbortSignal,
 ): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const api = new DockerApi(address);
   try {
@@ -101,6 +125,7 @@ async function queryEngine(
       ...(await readEngineFacts(api, {
         triedAddresses: [`${candidate.displayAddress}: responds`],
         isLocal: isLocalCandidate(candidate),
+        ...(signal && { signal }),
       })),
       address,
       close: closeTunnel,
@@ -111,7 +136,8 @@ async function queryEngine(
     if (error.code === 'engine/denied') return { ...candidate, outcome: 'denied', reason: 'permission denied' };
     const code = (error.cause as NodeJS.ErrnoException | undefined)?.code;
     if (code === 'ENOENT' || code === 'ENOTDIR') return buildMissingSocketFailure(candidate);
-    return { ...candidate, outcome: 'silent', reason: describeFailure(code, error) };
+    const timeoutMs = signal?.aborted ? furtherEngineTimeoutMs : getResponseTimeoutMs(isLocalCandidate(candidate));
+    return { ...candidate, outcome: 'silent', reason: describeFailure(code, error, timeoutMs) };
   } finally {
     api.close();
   }
@@ -120,8 +146,10 @@ async function queryEngine(
 /** Checks whether a candidate is on this machine, which is the case if it has a socket path. */
 export const isLocalCandidate = ({ endpoint }: Pick<EngineCandidate, 'endpoint'>): boolean => 'socketPath' in endpoint;
 
-function describeFailure(code: string | undefined, error: LabError): string {
+function describeFailure(code: string | undefined, error: LabError, timeoutMs: number): string {
   if (code === 'ECONNREFUSED') return 'connection refused';
   // Other errors have their own text, e.g. if TLS rejects the engine's certificate.
-  return code === undefined || code === 'ABORT_ERR' ? 'no response within 6 s' : (error.detail ?? code);
+  return code === undefined || code === 'ABORT_ERR'
+    ? `no response within ${timeoutMs / 1000} s`
+    : (error.detail ?? code);
 }

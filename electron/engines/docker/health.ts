@@ -68,25 +68,37 @@ const newestKnownApiVersion = '1.44';
 const selinuxDeviceBoolean = 'container_use_devices';
 
 /**
+ * Returns how long an engine may take to respond to a health check. A local socket can belong to Docker Desktop, whose
+ * Resource Saver needs 3 to 10 s to wake the engine (Docker's manual, "Resource Saver mode").
+ */
+export const getResponseTimeoutMs = (isLocal: boolean): number => (isLocal ? 15_000 : 6000);
+
+export interface EngineFactsOptions {
+  readonly triedAddresses: readonly string[];
+  readonly isLocal: boolean;
+  readonly signal?: AbortSignal;
+}
+
+/**
  * Queries an engine for its version, kind (Docker or Podman), resources and unsupported features. For an engine on this
  * machine, it also checks what could hinder nodes there: the tun device, the firewall, SELinux and IPv6.
- * @throws LabError 'engine/unreachable' | 'engine/denied', within 12 s
+ * @throws LabError 'engine/unreachable' | 'engine/denied' | 'cancelled', within twice {@link getResponseTimeoutMs}
  */
 export async function readEngineFacts(
   api: Pick<DockerApi, 'json'>,
-  { triedAddresses, isLocal }: { readonly triedAddresses: readonly string[]; readonly isLocal: boolean },
+  { triedAddresses, isLocal, signal }: EngineFactsOptions,
 ): Promise<EngineFacts> {
+  const request = { method: 'GET', timeout: getResponseTimeoutMs(isLocal), ...(signal && { signal }) };
   // dockerode's `version` and `info` cannot choose the API version, and their types lack Podman's fields.
   const versionResponse = await api.json<VersionResponse>({
-    method: 'GET',
+    ...request,
     path: '/version',
     purpose: 'read its version',
-    timeout: 6000,
   });
   const apiVersion = chooseApiVersion(versionResponse);
   const infoPath = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
   const isPodman = (versionResponse.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
-  const infoRequestOptions = { method: 'GET', purpose: 'read its properties', timeout: 6000 } as const;
+  const infoRequestOptions = { ...request, purpose: 'read its properties' };
   const sentAt = Date.now();
   const [info, podmanInfo] = await Promise.all([
     api.json<InfoResponse>({ ...infoRequestOptions, path: infoPath }),
