@@ -26,7 +26,7 @@ import { checkFile } from './check-file.ts';
 import type { Labs } from '../core/labs/labs.ts';
 import { Networks } from '../products/index.ts';
 import { previewLinks } from '../core/links/change-links.ts';
-import { checkLinkKernelSupport } from '../core/links/check-kernel.ts';
+import { runPreflight } from '../engines/images/run-preflight.ts';
 import { watchLogs } from '../features/logs/watch-logs.ts';
 import { withBaseDirectory } from '../core/recipes/catalogue.ts';
 import { Uploads } from '../engines/nodes/uploads.ts';
@@ -112,6 +112,11 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
     calls: {
       'engine.look': () => health.check(),
       'engine.places': ({ check }) => targets.list(check === true),
+      'engine.preflight': async ({ on, build = false }, signal) => {
+        const target = await deps.engine.getByTarget(on);
+        if (build) await images.ensure(sidecarImageName, () => undefined, signal, target);
+        return { result: await runPreflight({ engine: target, images }, signal), health: await target.health() };
+      },
       'host.shell': () => Promise.resolve(detectUserShell(process)),
       'engine.forget': () => targets.forgetRemoved(),
       // Imported on demand, because it loads TLS, which would slow down every command.
@@ -194,8 +199,6 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'links.heal': (input, signal) => directChanges.heal(input, signal),
       'links.preview': async (input) =>
         previewLinks({ engine: await deps.engine.getForLab(input.lab), labs, images }, input),
-      'links.check': async ({ on, build = false }, signal) =>
-        checkLinkKernelSupport({ engine: await deps.engine.getByTarget(on), images }, build, signal),
       'network.inspect': ({ lab }) => networks.inspect(lab),
       'network.past': async ({ lab, at }) => labs.getLogicalNetwork(lab, at),
       'network.flows': ({ lab, id }, signal) => networks.listFlows(lab, id, signal),

@@ -1,18 +1,22 @@
+import { LabError } from '../../shared/errors.ts';
+import { findBlockingNote } from '../../shared/model/engine.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
 import { buildImagesInOrder, listPrebuiltImages } from '../core/recipes/node-images.ts';
-import type { Images } from '../engines/images/images.ts';
+import { sidecarImageName, type Images } from '../engines/images/images.ts';
+import { runPreflight } from '../engines/images/run-preflight.ts';
 import type { EngineTargets } from '../engines/routing/engine-targets.ts';
 
 /** The services that {@link prebuildAppImages} uses. */
 export interface PrebuildDeps {
-  readonly targets: Pick<EngineTargets, 'whenReady'>;
-  readonly images: Pick<Images, 'prebuild'>;
+  readonly targets: Pick<EngineTargets, 'whenReady' | 'main' | 'getHealth'>;
+  readonly images: Pick<Images, 'prebuild' | 'tag'>;
   readonly recipes: Catalogue;
 }
 
 /**
  * Builds missing node images in the background of the app, so that the first deploy is faster. It waits for an
- * engine first. `QUORATE_MAKE_IMAGES` selects the images:
+ * engine first, and meanwhile runs its preflight check if that is due, so that Home shows a failure before the first
+ * deploy. `QUORATE_MAKE_IMAGES` selects the images:
  * - `yes`, which `npm start` sets: those of all built-in recipes.
  * - `no`, which the tests set: none.
  * - Otherwise, as in an installed app: only the image of the first recipe, since all of them take gigabytes.
@@ -23,10 +27,19 @@ export async function prebuildAppImages({ targets, images, recipes }: PrebuildDe
   const setting = process.env['QUORATE_MAKE_IMAGES'];
   if (setting === 'no') return;
   await targets.whenReady(signal);
-  await buildImagesInOrder(
-    listPrebuiltImages(recipes).slice(0, setting === 'yes' ? undefined : 1),
-    // The empty callback discards the build's output.
-    (name) => images.prebuild(name, () => {}, signal),
-    signal,
-  );
+  if (findBlockingNote(targets.getHealth()) !== undefined) return;
+  // The empty callback discards the build's output.
+  const prebuild = (name: string) => images.prebuild(name, () => {}, signal);
+  const runPreflightIfDue = async () => {
+    if (targets.main.preflight?.isDue() !== true) return;
+    await prebuild(sidecarImageName);
+    await runPreflight({ engine: targets.main, images }, signal);
+  };
+  await Promise.all([
+    buildImagesInOrder(listPrebuiltImages(recipes).slice(0, setting === 'yes' ? undefined : 1), prebuild, signal),
+    runPreflightIfDue().catch((error: unknown) => {
+      // The check is then still due, and the first deploy runs it.
+      if (!(error instanceof LabError)) throw error;
+    }),
+  ]);
 }

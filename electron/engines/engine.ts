@@ -13,6 +13,7 @@ import type {
 } from './found-resources.ts';
 import type { EngineLinks, EngineSidecars, LinkChangeOptions } from './links.ts';
 import type { NodeAccess } from './node-access.ts';
+import type { EnginePreflight } from './preflight.ts';
 import type { NetworkSpec, NodeSpec } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
 
@@ -213,6 +214,8 @@ export interface Engine extends LabListing, NodeAccess {
   readonly clients: EngineClients;
   readonly volumes: EngineVolumes;
   readonly snapshots: EngineSnapshots;
+  /** Only container engines have one. */
+  readonly preflight?: EnginePreflight | undefined;
   close(): void;
 }
 

@@ -7,7 +7,7 @@ import { withTimeout } from '../lib/with-timeout.ts';
 import type { FoundResources } from './found-resources.ts';
 import { labelKeys, parseAddressLabel } from './labels.ts';
 import type { AttachedProcess } from './node-access.ts';
-import type { SidecarSpec } from './specs.ts';
+import type { EngineAbility, SidecarSpec } from './specs.ts';
 
 /**
  * The `SidecarSpec.purpose` of the sidecars that inject link faults (loss, delay, rate limits) between nodes. They run
@@ -24,6 +24,10 @@ const readyTimeoutMs = 30_000;
  */
 const isAppliedAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';
+
+/** Lists what an engine must support to apply these faults. */
+export const listLinkAbilities = (faults: readonly LabLink[]): readonly EngineAbility[] =>
+  faults.map((fault) => (isAppliedAtSender(fault) ? 'delay' : 'drop'));
 
 /** Returns the name of the node whose sidecar applies a fault. */
 export const getNodeApplyingFault = (fault: LabLink): string => (isAppliedAtSender(fault) ? fault.from : fault.to);

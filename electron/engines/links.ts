@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { listLabLinks } from '../../shared/links/reach.ts';
-import type { KernelCheck, LabLink } from '../../shared/model/link.ts';
+import type { LabLink } from '../../shared/model/link.ts';
 import { withProcessLock } from '../lib/state/process-lock.mjs';
 import type { FoundResources } from './found-resources.ts';
 import { labelKeys } from './labels.ts';
@@ -37,11 +37,6 @@ export interface EngineLinks {
    * @throws as `change`
    */
   previewCommands(lab: string, edit: LinkEdit, sidecarImageTag: string): Promise<readonly string[]>;
-  /**
-   * Tests the kernel features that sidecars need. The image has to exist. Absent if the engine cannot test them without
-   * a node.
-   */
-  checkKernelFeatures?(sidecarImageTag: string): Promise<readonly KernelCheck[]>;
 }
 
 /** Returns the link faults that are recorded in a lab's networks. */

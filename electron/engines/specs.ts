@@ -1,4 +1,5 @@
 import type { EngineNote } from '../../shared/model/engine.ts';
+import type { KernelCheck } from '../../shared/model/link.ts';
 import type { FoundNode } from './found-resources.ts';
 
 /**
@@ -45,6 +46,12 @@ export type EngineAbility =
   | 'networks'
   /** Create nodes. */
   | 'nodes'
+  /** Let the processes in a node signal each other. */
+  | 'signals'
+  /** The same in a node that runs with the engine's AppArmor profile. */
+  | 'confined-signals'
+  /** Apply link faults, and capture packets. */
+  | KernelCheck['ability']
   /** Forward packets between nodes in a network with an external route. */
   | 'traffic'
   /** Forward packets between nodes in a network without an external route. */
@@ -60,7 +67,7 @@ export type EngineAbility =
  * A feature that an engine does not support in its present configuration. The note is shown in the engine's health, and
  * as the error when the feature is needed.
  */
-export interface UnsupportedFeature extends EngineNote {
+export interface UnsupportedFeature extends Omit<EngineNote, 'blocksLabs'> {
   /** The abilities that are affected. Empty if nothing is certain to fail. */
   readonly missingAbilities: readonly EngineAbility[];
 }

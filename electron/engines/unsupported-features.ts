@@ -1,6 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
-import type { EngineHealth } from '../../shared/model/engine.ts';
-import type { EngineAbility, UnsupportedFeature } from './specs.ts';
+import type { EngineHealth, EngineNote } from '../../shared/model/engine.ts';
+import { isConfinedByAppArmor } from './docker/needs.ts';
+import type { Engine } from './engine.ts';
+import type { EngineAbility, NodeSpec, UnsupportedFeature } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
 
 type EngineWithTraits = { readonly traits: Pick<EngineTraits, 'unsupportedFeatures'> };
@@ -17,6 +19,27 @@ export const findUnsupportedFeature = (
     missingAbilities.some((ability) => required.includes(ability)),
   );
 
+/** Lists what an engine must support to run a node. */
+export const listNodeAbilities = ({ needs }: Pick<NodeSpec, 'needs'>): readonly EngineAbility[] => [
+  'nodes',
+  'signals',
+  ...(isConfinedByAppArmor(needs) ? (['confined-signals'] as const) : []),
+  ...needs,
+];
+
+/**
+ * Like {@link assertEngineSupports}, for abilities that the preflight check tries. A failure that it has stored is
+ * tried again first, since the user may have applied the fix.
+ * @throws LabError 'engine/refused' with the reason and the fix
+ */
+export async function requireEngineAbilities(
+  engine: EngineWithTraits & Pick<Engine, 'preflight'>,
+  required: readonly EngineAbility[],
+): Promise<void> {
+  if (findUnsupportedFeature(engine, required)?.isFromPreflight) await engine.preflight?.repeat();
+  assertEngineSupports(engine, required);
+}
+
 /**
  * Asserts that an engine supports all the required abilities.
  * @throws LabError 'engine/refused' with the reason and the fix
@@ -27,12 +50,18 @@ export function assertEngineSupports(engine: EngineWithTraits, required: readonl
 }
 
 /** Creates the error for a call that needs an unsupported feature. */
-export const createUnsupportedError = ({ message, why, fix: fixCommand }: UnsupportedFeature): LabError =>
-  new LabError('engine/refused', `${message} ${why}`, fixCommand === '' ? {} : { fix: `\`${fixCommand}\`` });
+export const createUnsupportedError = ({ message, why, fix: fixCommand }: EngineNote): LabError =>
+  new LabError('engine/refused', `${message} ${why}`.trim(), fixCommand === '' ? {} : { fix: `\`${fixCommand}\`` });
 
 /**
  * Converts unsupported features into the notes of an engine's health. This is the only source of notes, so the notes
  * always agree with the engine's traits.
  */
 export const buildHealthNotes = (features: readonly UnsupportedFeature[]): Pick<EngineHealth, 'notes'> =>
-  features.length === 0 ? {} : { notes: features.map(({ message, why, fix }) => ({ message, why, fix })) };
+  features.length === 0 ? {} : { notes: features.map(toNote) };
+
+/** Without one of these, all or most recipes cannot be deployed. */
+const basicAbilities: readonly EngineAbility[] = ['networks', 'nodes', 'signals', 'confined-signals'];
+
+const toNote = ({ missingAbilities, ...note }: UnsupportedFeature): EngineNote =>
+  missingAbilities.some((ability) => basicAbilities.includes(ability)) ? { ...note, blocksLabs: true } : note;

@@ -27,7 +27,7 @@
 </script>
 
 <Notice kind="warn" title={note.message} text={note.why}>
-  <div class="fix"><CommandLine command={note.fix} /></div>
+  {#if note.fix !== ''}<div class="fix"><CommandLine command={note.fix} /></div>{/if}
   {#snippet actions()}
     <Button small icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>
       {words.common.checkAgain}

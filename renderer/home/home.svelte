@@ -42,8 +42,12 @@
 
   const engine = $derived(shell.stores.engine);
   const isEngineUnavailable = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
-  /** The engine's problems that have a fix. Those without one are only shown by `quorate doctor`. */
-  const engineNotes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
+  /** The engine's problems that the user can or must do something about. `quorate doctor` also shows the others. */
+  const engineNotes = $derived(
+    (engine?.state === 'ready' ? (engine.notes ?? []) : []).filter(
+      ({ fix, blocksLabs, isFromPreflight }) => fix !== '' || blocksLabs || isFromPreflight,
+    ),
+  );
   /** E.g. `2 running, 1 needs attention`. */
   const labCountsText = $derived(
     formatLabCounts(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.findPartialRestore(lab)),

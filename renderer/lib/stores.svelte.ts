@@ -111,6 +111,8 @@ export class BackendStores {
   }
 
   async recheckEngine(): Promise<void> {
+    if (this.#engine?.notes?.some(({ isFromPreflight }) => isFromPreflight))
+      await this.client.call('engine.preflight', {});
     this.#engine = await this.client.call('engine.look', {});
     await this.loadRecipes();
   }

@@ -1,3 +1,5 @@
+import type { KernelCheck } from './link.ts';
+
 /** The state of an engine. Each failure has a reason and a fix. */
 export interface EngineHealth {
   /**
@@ -37,6 +39,36 @@ export interface EngineNote {
   readonly why: string;
   /** A command that fixes the problem. Empty if there is none. */
   readonly fix: string;
+  /** Set if all or most labs are refused because of the problem. */
+  readonly blocksLabs?: true;
+  /** Set if the preflight check has found the problem. */
+  readonly isFromPreflight?: true;
+}
+
+/** Returns the problem because of which an engine that responds refuses all or most labs, if it has one. */
+export const findBlockingNote = ({ notes }: Pick<EngineHealth, 'notes'>): EngineNote | undefined =>
+  notes?.find(({ blocksLabs }) => blocksLabs);
+
+/**
+ * What the preflight check tries for nodes. `unconfined-signal` is a signal without an AppArmor profile, which is only
+ * tried if `signal` has failed with one.
+ */
+export const nodeAbilities = ['start', 'signal', 'unconfined-signal', 'tun'] as const;
+
+/** The result of trying one of the {@link nodeAbilities}. */
+export interface NodeCheck extends Omit<KernelCheck, 'ability'> {
+  readonly ability: (typeof nodeAbilities)[number];
+}
+
+/** The result of trying one thing that labs need. */
+export type PreflightCheck = NodeCheck | KernelCheck;
+
+/** What a container with the settings of a node could do on an engine. */
+export interface PreflightResult {
+  /** Leaves out what was not tried. */
+  readonly checks: readonly PreflightCheck[];
+  /** Why the check could not run. It then says nothing about labs. */
+  readonly whyNotRun?: string;
 }
 
 /** An engine target: one place where labs can run. */

@@ -31,6 +31,8 @@ export interface EngineNote {
   readonly why: string;
   /** A command that fixes the problem. Empty if there is none. */
   readonly fix: string;
+  /** Set if all or most labs are refused because of the problem, although the engine's `state` is `ready`. */
+  readonly blocksLabs?: true;
 }
 
 /** An engine target: a container engine on which labs can run. */
@@ -64,12 +66,30 @@ export interface RemovedImage {
   readonly place?: string;
 }
 
-/** Which features for link faults and captures the kernel of an engine supports. */
+/** The preflight check of a container engine: what a container with the settings of a node could do. */
 export interface Kernel {
   /** The engine target, as `--on` names it. */
   readonly place: string;
-  /** Null if nothing was tested, because the image that the tests run in has not been built. */
+  /** What nodes need. Null if nothing was tested, because the engine has no image yet or the check could not run. */
+  readonly nodeChecks: readonly NodeCheck[] | null;
+  /** What link faults and captures need. Null if that was not tested, usually because their image is not built. */
   readonly checks: readonly KernelCheck[] | null;
+  /** Why the check could not run. */
+  readonly whyNotRun?: string;
+}
+
+/**
+ * The result of testing something that nodes need.
+ * - `start`: a container starts with the settings of a node.
+ * - `signal`: its processes can signal each other.
+ * - `unconfined-signal`: they can without an AppArmor profile. Only tested if `signal` has failed with one.
+ * - `tun`: it can use /dev/net/tun.
+ */
+export interface NodeCheck {
+  readonly ability: 'start' | 'signal' | 'unconfined-signal' | 'tun';
+  readonly works: boolean;
+  /** The error message of the test, if it failed. */
+  readonly why?: string;
 }
 
 /**

@@ -16,14 +16,6 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
     return fixture.engine.sidecars.run({ node, purpose: 'test', image: await lab.image(), command, needs: [] }, until);
   };
 
-  it('the kernel can do all that they need', async () => {
-    expect(await fixture.engine.links.checkKernelFeatures?.(await lab.image())).toMatchObject([
-      { works: true },
-      { works: true },
-      { works: true },
-    ]);
-  });
-
   it('one has its streams and its exit code, and is gone after its end or its signal', async () => {
     const sidecar = await run(['sh', '-c', 'cat; echo err >&2; exit 3']);
     const got = { out: '', err: '' };

@@ -1,15 +1,15 @@
 import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
-import type { KernelCheck } from '../../../shared/model/link.ts';
 import type { ImageState } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { RemovedImage, StoredImage } from '../../../shared/model/stored-image.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { JsonKeys } from '../../core/public-json/keys.ts';
+import type { TargetPreflight } from '../machine/preflight.ts';
 import { snapshotKeys } from './labs.ts';
 
 /**
- * The findings of `quorate doctor` about the engine, its images and snapshots, and the kernel of each engine target
- * (`place`).
+ * The findings of `quorate doctor` about the engine, its images and snapshots, and the preflight check of each engine
+ * target (`place`).
  */
 export interface DoctorFindings {
   readonly engine: EngineHealth;
@@ -17,7 +17,7 @@ export interface DoctorFindings {
   readonly oldImages: readonly StoredImage[];
   readonly imageBytes: number | null;
   readonly snapshots: readonly Snapshot[];
-  readonly kernels: readonly { readonly place: string; readonly checks: readonly KernelCheck[] | null }[];
+  readonly kernels: readonly TargetPreflight[];
   /** All engine targets. */
   readonly places?: readonly EngineTargetInfo[];
   /** With `--clean`: the old images that Quorate has tried to remove. */
@@ -39,8 +39,10 @@ const engineHealthKeys: JsonKeys<EngineHealth, Json.EngineHealth> = {
   tried: ['text'],
   message: 'text',
   fix: 'text',
-  notes: [{ message: 'text', why: 'text', fix: 'text' }],
+  notes: [{ message: 'text', why: 'text', fix: 'text', blocksLabs: 'flag' }],
 };
+
+const checkKeys = { ability: 'text', works: 'boolean', why: 'text' } as const;
 
 /** The keys that `quorate doctor --json` prints, with the type of each. */
 export const diagnosisKeys: JsonKeys<DoctorFindings, Json.Diagnosis> = {
@@ -49,7 +51,7 @@ export const diagnosisKeys: JsonKeys<DoctorFindings, Json.Diagnosis> = {
   oldImages: [{ tag: 'text', usedBy: ['text'], bytes: 'number', place: 'text' }],
   imageBytes: 'number',
   snapshots: [snapshotKeys],
-  kernels: [{ place: 'text', checks: [{ ability: 'text', works: 'boolean', why: 'text' }] }],
+  kernels: [{ place: 'text', nodeChecks: [checkKeys], checks: [checkKeys], whyNotRun: 'text' }],
   places: [{ name: 'text', title: 'text', isDefault: 'boolean', health: engineHealthKeys }],
   removed: [{ tag: 'text', why: 'text', place: 'text' }],
   freedBytes: 'number',

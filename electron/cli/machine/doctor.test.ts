@@ -35,7 +35,7 @@ async function run(answers: Readonly<Record<string, unknown>>, options: { clean?
             'snapshot.list': [],
             'engine.places': [],
             'engine.forget': [],
-            'links.check': null,
+            'engine.preflight': { result: null, health: ready },
             ...answers,
           }[name],
         );
@@ -80,16 +80,37 @@ describe('doctor', () => {
     expect(out).not.toContain('--on podman');
   });
 
-  it('says what the kernel could not do for links, and how to try it without the image', async () => {
-    const answers = { 'engine.places': [{ name: 'podman', isDefault: true, health: ready }], 'image.list': [] };
-    const checks = [
-      { ability: 'drop', works: true },
-      { ability: 'delay', works: false, why: 'nft: Could not process rule' },
-    ];
-    expect((await run({ ...answers, 'links.check': checks })).out).toContain(
-      'links on podman:\n  partitions and loss: yes\n  delay, rate and faults of an underlay: no (nft: Could not process rule)\n',
-    );
-    expect((await run(answers)).out).toContain('links on podman: not tried; `quorate doctor --links`');
+  describe('with a preflight check', () => {
+    const place = { name: 'podman', isDefault: true, health: ready };
+    const runWith = (result: unknown, health = ready, places: readonly unknown[] = [place]) =>
+      run({ 'engine.look': health, 'engine.places': places, 'engine.preflight': { result, health }, 'image.list': [] });
+    const started = { ability: 'start', works: true };
+
+    it('says what works and what does not', async () => {
+      const delay = { ability: 'delay', works: false, why: 'nft: Could not process rule' };
+      const { out, error } = await runWith({ checks: [started, { ability: 'drop', works: true }, delay] });
+      expect(out).toContain('nodes on podman:\n  start with the settings of a node: yes\n');
+      expect(out).toContain(
+        'links on podman:\n  partitions and loss: yes\n  delay, rate and faults of an underlay: no (nft: Could not process rule)\n',
+      );
+      expect(error).toBeNull();
+    });
+
+    it.each([
+      [null, 'nodes and links on podman: not tried; the first deploy tries them'],
+      [{ checks: [started] }, 'links on podman: not tried; `quorate doctor --links`'],
+      [{ checks: [], whyNotRun: 'The disk is full.' }, 'nodes and links on podman: not tried; The disk is full.'],
+    ])('says what was not tried, and succeeds, given %j', async (result, line) => {
+      expect(await runWith(result)).toMatchObject({ out: expect.stringContaining(line), error: null });
+    });
+
+    it('does not call an engine ready that refuses labs, and fails with the fix', async () => {
+      const notes = [{ message: 'No signals.', why: 'Update.', fix: 'upgrade', blocksLabs: true } as const];
+      const { out, error } = await runWith({ checks: [started] }, { ...ready, notes });
+      expect(out).toContain('engine: needs a fix\n');
+      expect(out).toContain('  note: No signals. Update.\n    fix: upgrade\n');
+      expect(error).toMatchObject({ code: 'engine/refused', message: 'No signals.', fix: '`upgrade`' });
+    });
   });
 
   it('lists old images, and removes them only with --clean', async () => {

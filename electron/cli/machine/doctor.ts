@@ -2,15 +2,16 @@ import { formatDiskSize, sumDiskBytes } from '../../../shared/text/disk-size.ts'
 import { adaptAdvice } from '../../../shared/shell/printed-commands.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
+import { findBlockingNote, type EngineHealth, type EngineTargetInfo } from '../../../shared/model/engine.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { ImageCleanup, ImageId, StoredImage } from '../../../shared/model/stored-image.ts';
+import { createUnsupportedError } from '../../engines/unsupported-features.ts';
 import { thisHost } from '../../lib/host.ts';
 import { listDamagedFiles, describeDamagedFile } from '../../lib/state/damaged-files.ts';
 import { getStateFolder } from '../../lib/user-folders.ts';
 import { assertEngineReady, printNote, printResult, type CliContext } from '../cli.ts';
 import { getUserShell } from '../process/user-shell.ts';
-import { formatKernelSupport, checkKernelSupport } from './kernels.ts';
+import { formatPreflight, runPreflights } from './preflight.ts';
 
 const noCleanup: ImageCleanup = { removed: [], freedBytes: 0 };
 
@@ -24,11 +25,10 @@ export async function runDoctorCommand(
   cli: CliContext,
   options: { readonly clean?: true; readonly links?: true },
 ): Promise<void> {
-  const health = await cli.client.call('engine.look', {});
+  const { health, targets, preflights } = await checkEngines(cli, options.links === true);
   const recipes = await cli.client.call('recipe.list', {});
   const images = recipes.map(({ kind, image }) => ({ recipe: kind, image }));
   const isReady = health.state === 'ready';
-  const targets = isReady ? await cli.client.call('engine.places', { check: true }) : [];
   const otherTargets = targets.filter(({ isDefault }) => !isDefault);
   const cleanup = isReady && options.clean ? await cli.client.call('image.removeUnused', {}) : noCleanup;
   // `why` is the reason why an image could not be removed, and is empty on success.
@@ -38,8 +38,6 @@ export async function runDoctorCommand(
   const oldImages = storedImages.filter(({ isOld }) => isOld);
   const imageBytes = isReady ? sumDiskBytes(storedImages) : null;
   const snapshots = isReady ? await cli.client.call('snapshot.list', {}) : [];
-  const shouldBuildSidecarImage = options.links === true;
-  const kernels = await checkKernelSupport(cli, targets, shouldBuildSidecarImage);
   const optionalKeys = {
     ...(otherTargets.length === 0 ? {} : { places: targets }),
     ...(options.clean ? { ...cleanup, forgotten: forgottenLabs } : {}),
@@ -47,11 +45,11 @@ export async function runDoctorCommand(
   printResult(
     cli,
     'doctor',
-    { engine: health, images, oldImages, imageBytes, snapshots, kernels, ...optionalKeys },
+    { engine: health, images, oldImages, imageBytes, snapshots, kernels: preflights, ...optionalKeys },
     () => [
       ...formatHealth(health),
       ...otherTargets.flatMap(formatEngineTarget),
-      ...kernels.flatMap(formatKernelSupport),
+      ...preflights.flatMap(formatPreflight),
       ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
       ...formatCleanup(cleanup),
       ...forgottenLabs.map((lab) => `forgot ${lab}, whose engine was removed`),
@@ -65,6 +63,10 @@ export async function runDoctorCommand(
   for (const file of await listDamagedFiles(getStateFolder(thisHost()))) printNote(cli, describeDamagedFile(file));
   // The engines that were tried are already printed, so the error leaves them out.
   assertEngineReady({ ...health, tried: [] });
+  const blockingNote = findBlockingNote(health);
+  // A deploy would fall back on another container engine.
+  const hasUsableEngine = preflights.some((preflight) => findBlockingNote(preflight.health) === undefined);
+  if (blockingNote !== undefined && !hasUsableEngine) throw createUnsupportedError({ ...blockingNote, why: '' });
   if (failedRemovals.length > 0)
     throw new LabError(
       'engine/refused',
@@ -75,6 +77,21 @@ export async function runDoctorCommand(
   const gain = unusedBytes === null ? '' : `, which frees ${formatDiskSize(unusedBytes)}`;
   if (unusedImages.length > 0) printNote(cli, `\`quorate doctor --clean\` removes the unused old images${gain}.`);
 }
+
+/** Returns the health of the default engine and of all targets, after their preflight checks. */
+async function checkEngines(cli: CliContext, shouldBuildSidecarImage: boolean) {
+  const firstHealth = await cli.client.call('engine.look', {});
+  if (firstHealth.state !== 'ready') return { health: firstHealth, targets: [], preflights: [] };
+  const firstTargets = await cli.client.call('engine.places', { check: true });
+  const preflights = await runPreflights(cli, firstTargets, shouldBuildSidecarImage);
+  const targets = firstTargets.map((target): EngineTargetInfo => {
+    const preflight = preflights.find(({ place }) => place === target.name);
+    return preflight === undefined ? target : { ...target, health: preflight.health };
+  });
+  return { health: await cli.client.call('engine.look', {}), targets, preflights };
+}
+
+const formatState = (health: EngineHealth) => (findBlockingNote(health) === undefined ? health.state : 'needs a fix');
 
 const formatImageId = ({ tag, place }: ImageId) => (place === undefined ? tag : `${tag} on ${place}`);
 
@@ -103,7 +120,7 @@ function formatEngineTarget({ name, health }: EngineTargetInfo): string[] {
   if (health === undefined) return [];
   return [
     // For virtual machines, the health's own message is shown even if they are ready.
-    `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? 'ready' : health.message}`,
+    `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? formatState(health) : health.message}`,
     ...(health.fix === '' ? [] : [`  fix: ${adaptAdvice(health.fix, getUserShell())}`]),
     ...formatHealthNotes(health),
   ];
@@ -123,7 +140,7 @@ function formatHealth(health: EngineHealth): string[] {
     health.appArmor === true ? 'AppArmor is enabled for nodes, except in recipes that say otherwise' : '',
   ].filter((fact) => fact !== '');
   return [
-    `engine: ${health.state}`,
+    `engine: ${formatState(health)}`,
     ...facts.map((fact) => `  ${fact}`),
     ...health.tried.map((line) => `  tried ${line}`),
     ...formatHealthNotes(health),

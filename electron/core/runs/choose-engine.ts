@@ -2,7 +2,11 @@ import { LabError } from '../../../shared/errors.ts';
 import { openNetworkKey, opensNetwork } from '../../../shared/model/open-network.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
-import { findUnsupportedFeature, createUnsupportedError } from '../../engines/unsupported-features.ts';
+import {
+  findUnsupportedFeature,
+  createUnsupportedError,
+  listNodeAbilities,
+} from '../../engines/unsupported-features.ts';
 import type { EngineAbility, UnsupportedFeature } from '../../engines/specs.ts';
 import { isContainerEngine } from '../../engines/traits.ts';
 import type { Step } from '../steps/step.ts';
@@ -71,8 +75,9 @@ function refuseUnopenableNetwork({ traits }: Engine, request: LabRequest): void 
 }
 
 /**
- * Like `findObstacle`, but repeats the health check first if the engine is Podman or the cached result shows an
- * obstacle. The cached result can be stale: while the app stays open, the user may apply a fix, or Docker may start and
+ * Like `findObstacle`, but first repeats the health check or the preflight check if the engine is Podman or the cached
+ * result shows an obstacle.
+ * The cached result can be stale: while the app stays open, the user may apply a fix, or Docker may start and
  * change the packet filter that Podman depends on.
  */
 async function findCurrentObstacle(
@@ -80,9 +85,9 @@ async function findCurrentObstacle(
   engine: Engine,
   lab: PlannedLab,
 ): Promise<UnsupportedFeature | undefined> {
-  const needsFreshCheck = engine.traits.kind === 'podman' || (await findObstacle(engines, engine, lab)) !== undefined;
-  if (!needsFreshCheck) return undefined;
-  await engine.health();
+  const cachedObstacle = await findObstacle(engines, engine, lab);
+  if (cachedObstacle === undefined && engine.traits.kind !== 'podman') return undefined;
+  await (cachedObstacle?.isFromPreflight ? engine.preflight?.repeat() : engine.health());
   return findObstacle(engines, engine, lab);
 }
 
@@ -148,8 +153,7 @@ function listRequiredAbilities(
   );
   return [
     'networks',
-    'nodes',
-    ...nodes.flatMap(({ needs }) => needs),
+    ...nodes.flatMap(listNodeAbilities),
     ...(opensNetwork(request) ? (['downloads'] as const) : []),
     ...sharedNetworks.map(({ internal }): EngineAbility => (internal ? 'internal-traffic' : 'traffic')),
   ];

@@ -20,6 +20,7 @@ import {
 import { resolveRecipeAction } from './read-action.ts';
 import { getLabImages } from './node-images.ts';
 import { isActionOffered, planAction } from './possible-action.ts';
+import { withPreflightStep } from './preflight-step.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { resolveImageTags, listNetworkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
@@ -71,7 +72,7 @@ export class RunPlanner {
         this.subnets.chooseAndReserve(lab, networkRoles, subnetsToAvoid),
         resolveImageTags(this.deps.images, recipe, request),
       ]);
-      return recipe.planDeploy({ ...emptyLab, request, subnets, ...imageTags });
+      return withPreflightStep(this.deps, recipe.planDeploy({ ...emptyLab, request, subnets, ...imageTags }));
     };
     // If no subnet conflict is given, the user has asked for a retry.
     const replan = async (subnetConflict: LabError | null) => {

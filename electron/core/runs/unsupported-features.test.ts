@@ -49,6 +49,9 @@ describe('a note about the engine', () => {
     ['tun', { recipe: 'ovn-pacemaker' }],
     ['downloads', { recipe: 'postgres' }],
     ['nodes', { recipe: 'postgres', nodes: 1 }],
+    ['signals', { recipe: 'lxd' }],
+    ['confined-signals', ovn],
+    ['confined-signals', { recipe: 'postgres' }],
     ['containers', { recipe: 'lxd', settings: { instances: true } }],
   ])('without %s refuses the check and the deploy of %j', async (ability, input) => {
     const fake = fakeWithout(ability);
@@ -66,6 +69,9 @@ describe('a note about the engine', () => {
     ['downloads', ovn],
     ['containers', { recipe: 'lxd' }],
     ['pause', ovn],
+    ['confined-signals', { recipe: 'lxd' }],
+    ['drop', ovn],
+    ['delay', ovn],
   ])('without %s does not refuse %j', async (ability, input) => {
     await expect(fakeWithout(ability).runs.validateDeploy(input)).resolves.toMatchObject({ recipe: input.recipe });
   });

@@ -124,9 +124,10 @@ export function createNotReadyError(health: EngineHealth): LabError {
 async function createDetectedEngine(
   host: HostEnvironment,
   candidate: EngineCandidate,
-  { health, unsupportedFeatures, identity, apiVersion, address, ...connection }: EngineProbeSuccess,
+  { address, preflightStore, close: closeConnection, ...facts }: EngineProbeSuccess,
   earlierFailures: readonly string[],
 ): Promise<DetectedEngine> {
+  const { health, identity, apiVersion } = facts;
   // Podman can be behind a Docker socket (package podman-docker), so the kind is taken from the engine's own response.
   const kind = health.engine === 'podman' ? 'podman' : 'docker';
   const cli =
@@ -138,12 +139,13 @@ async function createDetectedEngine(
     cli,
     isLocal: isLocalCandidate(candidate),
     service: { version: apiVersion },
-    unsupportedFeatures,
+    facts,
+    preflightStore,
     readBuildArguments: () => readProxyBuildArguments(host, candidate.displayAddress),
   });
   const close = () => {
     engine.close();
-    return connection.close();
+    return closeConnection();
   };
   // The target `docker` is renamed to `podman` if that is what responded.
   const name = candidate.targetName === 'docker' ? kind : candidate.targetName;

@@ -3,7 +3,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from '../docker/address.ts';
 import { DockerApi } from '../docker/api.ts';
 import { getResponseTimeoutMs, readEngineFacts, type EngineFacts } from '../docker/health.ts';
+import { PreflightStore } from '../docker/preflight/store.ts';
 import type { HostEnvironment } from '../../lib/host.ts';
+import { getStateFolder } from '../../lib/user-folders.ts';
 import type { EngineCandidate } from './sockets.ts';
 import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
 
@@ -14,6 +16,7 @@ import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
 export interface EngineProbeSuccess extends EngineFacts {
   /** The address of the engine, or of the local end of the SSH tunnel to it. */
   readonly address: DockerAddress;
+  readonly preflightStore: PreflightStore;
   /** Closes the tunnel, if there is one. */
   close(): Promise<void>;
 }
@@ -62,7 +65,8 @@ export async function probeEngine(
   const { endpoint } = candidate;
   if (host.platform !== 'win32' && 'socketPath' in endpoint && isSocketMissing(endpoint.socketPath))
     return buildMissingSocketFailure(candidate);
-  if (!('ssh' in endpoint)) return queryEngine(candidate, endpoint, /* closeTunnel */ () => Promise.resolve(), signal);
+  if (!('ssh' in endpoint))
+    return queryEngine(candidate, host, endpoint, /* closeTunnel */ () => Promise.resolve(), signal);
   const { ssh } = endpoint;
   if (host.platform === 'win32')
     return {
@@ -72,7 +76,7 @@ export async function probeEngine(
     };
   try {
     const tunnel = await openSshTunnel(ssh, host.env);
-    const result = await queryEngine(candidate, { socketPath: tunnel.socketPath }, () => tunnel.close());
+    const result = await queryEngine(candidate, host, { socketPath: tunnel.socketPath }, () => tunnel.close());
     const hasResponded = !isFailure(result);
     const isSocketExplicit = ssh.socketPath !== undefined;
     if (hasResponded || isSocketExplicit) return result;
@@ -115,19 +119,23 @@ function isSocketMissing(path: string): boolean {
  */
 async function queryEngine(
   candidate: EngineCandidate,
+  host: HostEnvironment,
   address: DockerAddress,
   closeTunnel: () => Promise<void>,
   signal?: AbortSignal,
 ): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const api = new DockerApi(address);
+  const preflightStore = new PreflightStore(getStateFolder(host));
   try {
     return {
       ...(await readEngineFacts(api, {
         triedAddresses: [`${candidate.displayAddress}: responds`],
         isLocal: isLocalCandidate(candidate),
+        preflightStore,
         ...(signal && { signal }),
       })),
       address,
+      preflightStore,
       close: closeTunnel,
     };
   } catch (error) {

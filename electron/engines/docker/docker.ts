@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import { LabError } from '../../../shared/errors.ts';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
 import type { Engine } from '../engine.ts';
 import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
 import type { EngineTraits } from '../traits.ts';
@@ -34,11 +35,14 @@ import {
   unpauseDockerNode,
 } from './nodes.ts';
 import { PauseCoordinator } from './pause-coordinator.ts';
+import { DockerPreflight } from './preflight/preflight.ts';
+import type { PreflightStore } from './preflight/store.ts';
 import { saveNode } from './save-node.ts';
 import { createDockerSessions } from './sessions.ts';
 import { SidecarLinks } from './sidecars/links.ts';
 import { createDockerSidecars } from './sidecars/sidecars.ts';
-import { findUnsupportedFeature, assertEngineSupports } from '../unsupported-features.ts';
+import { omitUnsupportedLimits } from './unsupported-features.ts';
+import { findUnsupportedFeature, assertEngineSupports, requireEngineAbilities } from '../unsupported-features.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attachToCommand } from '../commands/attach.ts';
 import { execInNode } from '../commands/exec.ts';
@@ -58,8 +62,10 @@ export interface DockerEngineOptions {
   /** False for an engine on another machine. */
   readonly isLocal?: boolean;
   readonly service?: DockerServiceSettings;
-  /** The unsupported features that discovery found. Each health check refreshes them. */
-  readonly unsupportedFeatures?: readonly UnsupportedFeature[];
+  /** What discovery has found. Each health check refreshes it. */
+  readonly facts?: EngineFacts;
+  /** Without this and `facts`, the engine has no preflight check. */
+  readonly preflightStore?: PreflightStore;
   /** Reads the arguments for image builds, e.g. the proxies. */
   readonly readBuildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
@@ -93,20 +99,34 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const stats = new ContainerStatsReader(api);
   const limitRemovals = pLimit(maxConcurrentRemovals);
   const staggerStart = createStaggeredScheduler(startGapMs);
-  let traits = buildTraits(options, options.unsupportedFeatures);
-  const linkSidecars = new SidecarLinks(api, kind, () => traits);
+  let { facts } = options;
+  let traits = buildTraits(options, facts?.unsupportedFeatures);
   const assertSupported = (...required: readonly EngineAbility[]) => assertEngineSupports({ traits }, required);
-  const isSupported = (ability: EngineAbility) => findUnsupportedFeature({ traits }, [ability]) === undefined;
   const exec: Engine['exec'] = (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions);
+  const checkHealth = async () => {
+    const result = await readFactsOrFailure(api, options);
+    if ('health' in result) facts = result;
+    traits = buildTraits(options, facts?.unsupportedFeatures);
+    return 'health' in result ? result.health : result;
+  };
+  const { preflightStore: store, facts: initialFacts } = options;
+  const preflight =
+    store &&
+    initialFacts &&
+    new DockerPreflight({ api, kind, exec, store, checkHealth, getFacts: () => facts ?? initialFacts });
+  const abilities = {
+    get traits() {
+      return traits;
+    },
+    preflight,
+  };
+  const linkSidecars = new SidecarLinks(api, kind, abilities);
   return {
     get traits() {
       return traits;
     },
-    health: async () => {
-      const facts = await checkHealth(api, options);
-      traits = buildTraits(options, facts.unsupportedFeatures);
-      return facts.health;
-    },
+    health: checkHealth,
+    preflight,
 
     images: {
       exists: (tag) => hasImage(api, tag),
@@ -130,14 +150,10 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
     nodes: {
       create: async (spec, signal) => {
-        assertSupported(...spec.needs);
-        // A limit of 0 means unlimited.
-        const supportedSettings = {
-          memoryMiB: isSupported('memory-limit') ? spec.memoryMiB : 0,
-          pids: isSupported('process-limit') ? spec.pids : 0,
-          ipv6: isSupported('ipv6') && spec.ipv6 === true,
-        };
-        return createNode(api, kind, { ...spec, ...supportedSettings }, signal);
+        await requireEngineAbilities(abilities, spec.needs);
+        const limits = omitUnsupportedLimits(spec, traits.unsupportedFeatures);
+        const ipv6 = spec.ipv6 === true && findUnsupportedFeature({ traits }, ['ipv6']) === undefined;
+        return createNode(api, kind, { ...spec, ...limits, ipv6 }, signal);
       },
       start: (id, onCommand) =>
         staggerStart(() => linkSidecars.startNode(id, () => startDockerNode(api, id), onCommand)),
@@ -224,17 +240,17 @@ function buildTraits(
  * Queries the engine's health and unsupported features. An engine that cannot be used is reported as `denied` or
  * `stopped`.
  */
-async function checkHealth(
+async function readFactsOrFailure(
   api: DockerApi,
-  { kind, addressText = kind, isLocal = true }: DockerEngineOptions,
-): Promise<Pick<EngineFacts, 'health' | 'unsupportedFeatures'>> {
+  { kind, addressText = kind, isLocal = true, preflightStore }: DockerEngineOptions,
+): Promise<EngineFacts | EngineHealth> {
   try {
     const connectionAttempts = [`${addressText}: responds`];
-    return await readEngineFacts(api, { triedAddresses: connectionAttempts, isLocal });
+    return await readEngineFacts(api, { triedAddresses: connectionAttempts, isLocal, preflightStore });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const connectionAttempts = [`${addressText}: ${error.message}`];
-    const health: EngineFacts['health'] = {
+    return {
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
       engine: kind,
       version: null,
@@ -245,6 +261,5 @@ async function checkHealth(
       message: error.message,
       fix: error.fix ?? '',
     };
-    return { health, unsupportedFeatures: [] };
   }
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { DockerApi } from './api.ts';
-import { readEngineFacts, detectSelinuxProblems } from './health.ts';
+import { readEngineFacts } from './health.ts';
+import { detectSelinuxProblems } from './system-problems.ts';
 
 /** Security options as reported by Docker 26.1 on Debian 13 and by Docker 20.10 without AppArmor. */
 const answers = (options: readonly string[] | null): DockerApi =>
@@ -54,7 +55,7 @@ const lacks = (value: string | null, enforce = '1') =>
 
 it('reports that SELinux keeps devices from containers, with the command that allows them', async () => {
   expect(await lacks('0 0')).toMatchObject([
-    { missingAbilities: ['tun'], fix: 'sudo setsebool -P container_use_devices=true' },
+    { missingAbilities: ['tun', 'delay'], fix: 'sudo setsebool -P container_use_devices=true' },
   ]);
   expect(await lacks('1 1')).toEqual([]);
   expect(await lacks(null)).toEqual([]);

@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
-import { readFile } from 'node:fs/promises';
-import type { EngineHealth } from '../../../shared/model/engine.ts';
+import { findBlockingNote, type EngineHealth } from '../../../shared/model/engine.ts';
 import type { DockerApi } from './api.ts';
 import {
   detectIpv6Problems,
@@ -12,12 +11,19 @@ import { detectForwardingProblems } from './forwarding.ts';
 import { buildHealthNotes } from '../unsupported-features.ts';
 import type { UnsupportedFeature } from '../specs.ts';
 import { compareEngineClock } from './clock-offset.ts';
+import { explainPreflightFailures } from './preflight/explain-failures.ts';
+import type { PreflightStore, PreflightSubject, StoredPreflight } from './preflight/store.ts';
+import { detectSelinuxProblems, listSystemProblems } from './system-problems.ts';
+import type { EngineSystem } from './system.ts';
 
 interface VersionResponse {
   readonly Version: string;
   readonly ApiVersion: string;
   readonly MinAPIVersion?: string;
-  readonly Components?: readonly { readonly Name: string }[];
+  readonly Arch?: string;
+  /** `Docker Engine - Community` for Docker's own packages. */
+  readonly Platform?: { readonly Name?: string };
+  readonly Components?: readonly { readonly Name: string; readonly Version?: string }[];
 }
 
 interface InfoResponse {
@@ -26,6 +32,10 @@ interface InfoResponse {
   /** Host name. */
   readonly Name?: string;
   readonly DockerRootDir?: string;
+  readonly KernelVersion?: string;
+  readonly OperatingSystem?: string;
+  /** The kind of containers: `linux` or `windows`. */
+  readonly OSType?: string;
   readonly SystemTime?: string;
   readonly NCPU: number;
   readonly MemTotal: number;
@@ -52,20 +62,19 @@ interface PodmanInfoResponse {
 }
 
 /** What a health check learns about a Docker or Podman engine. */
-export interface EngineFacts {
+export interface EngineFacts extends PreflightSubject {
   readonly health: EngineHealth;
   /** The unsupported features, each of which is also a note in `health`. */
   readonly unsupportedFeatures: readonly UnsupportedFeature[];
-  /** Identifies the engine, whichever socket it is reached through. */
-  readonly identity: string;
+  readonly system: EngineSystem;
+  /** The stored result of the preflight check, or null if that is due. */
+  readonly preflight: StoredPreflight | null;
   /** The API version to use, e.g. `1.41`. */
   readonly apiVersion: string | undefined;
 }
 
 /** Quorate targets the API of Docker 20.10 (1.41) to 25 (1.44). */
 const newestKnownApiVersion = '1.44';
-
-const selinuxDeviceBoolean = 'container_use_devices';
 
 /**
  * Returns how long an engine may take to respond to a health check. A local socket can belong to Docker Desktop, whose
@@ -76,6 +85,7 @@ export const getResponseTimeoutMs = (isLocal: boolean): number => (isLocal ? 15_
 export interface EngineFactsOptions {
   readonly triedAddresses: readonly string[];
   readonly isLocal: boolean;
+  readonly preflightStore?: PreflightStore | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -86,7 +96,7 @@ export interface EngineFactsOptions {
  */
 export async function readEngineFacts(
   api: Pick<DockerApi, 'json'>,
-  { triedAddresses, isLocal, signal }: EngineFactsOptions,
+  { triedAddresses, isLocal, preflightStore, signal }: EngineFactsOptions,
 ): Promise<EngineFacts> {
   const request = { method: 'GET', timeout: getResponseTimeoutMs(isLocal), ...(signal && { signal }) };
   // dockerode's `version` and `info` cannot choose the API version, and their types lack Podman's fields.
@@ -106,47 +116,92 @@ export async function readEngineFacts(
       ? api.json<PodmanInfoResponse>({ ...infoRequestOptions, path: '/v4.0.0/libpod/info', acceptedStatuses: [404] })
       : null,
   ]);
-  const hasSecurityOption = (name: string) =>
-    (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
-  const rootless = hasSecurityOption('rootless') || info.Rootless === true;
-  const isOnThisLinuxMachine = isLocal && process.platform === 'linux';
-  const engineTitle = isPodman ? 'Podman' : 'Docker';
-  const { notes: clockNotes = [], ...clock } = compareEngineClock(engineTitle, info.SystemTime, {
+  const system = describeSystem(versionResponse, info, { isPodman, isLocal });
+  const { notes: clockNotes = [], ...clock } = compareEngineClock(system.title, info.SystemTime, {
     sentAt,
     endedAt: Date.now(),
   });
-  const tunProblem = isOnThisLinuxMachine && rootless ? await findTunProblem() : null;
-  // An engine behind a local socket can still run in a virtual machine or a container, with another firewall and
-  // SELinux policy. If it has this machine's host name, it does not.
-  const sharesHostPolicies = isOnThisLinuxMachine && info.Name === hostname();
-  const allUnsupportedFeatures = [
-    ...(sharesHostPolicies && isPodman && !rootless ? await detectForwardingProblems() : []),
-    ...(sharesHostPolicies && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
-    ...(sharesHostPolicies ? await detectIpv6Problems() : []),
-    ...listUnsupportedFeatures({
-      engineTitle,
-      rootless,
-      tunProblem,
-      ...(podmanInfo === null ? readDockerSetup(info) : readPodmanSetup(podmanInfo, rootless)),
-    }),
-  ];
   const identity = isPodman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
-  const notes = [...(buildHealthNotes(allUnsupportedFeatures).notes ?? []), ...clockNotes];
+  const componentVersions = (versionResponse.Components ?? []).map(({ Version: version }) => version);
+  const configuration = JSON.stringify([system.version, system.kernel, componentVersions, info.SecurityOptions]);
+  const [knownProblems, preflight = null] = await Promise.all([
+    findKnownProblems(system, info, podmanInfo),
+    preflightStore?.read({ identity, configuration }),
+  ]);
+  // A problem that is known already would fail the preflight check too.
+  const knownAbilities = knownProblems.flatMap(({ missingAbilities }) => missingAbilities);
+  const furtherProblems = explainPreflightFailures(preflight?.checks ?? [], system).filter(({ missingAbilities }) =>
+    missingAbilities.some((ability) => !knownAbilities.includes(ability)),
+  );
+  const unsupportedFeatures = [...knownProblems, ...furtherProblems];
+  const notes = [...(buildHealthNotes(unsupportedFeatures).notes ?? []), ...clockNotes];
+  const status = findBlockingNote({ notes }) === undefined ? 'is ready' : 'responds, but needs a fix';
   const health: EngineHealth = {
     state: 'ready',
-    engine: isPodman ? 'podman' : 'docker',
+    engine: system.kind,
     version: versionResponse.Version,
     apiVersion: versionResponse.ApiVersion,
     cores: info.NCPU,
     memoryMiB: Math.round(info.MemTotal / (1024 * 1024)),
-    ...(hasSecurityOption('apparmor') ? { appArmor: true as const } : {}),
+    ...(system.hasAppArmor ? { appArmor: true as const } : {}),
     tried: triedAddresses,
-    message: `${engineTitle} ${versionResponse.Version} is ready.`,
+    message: `${system.title} ${system.version} ${status}.`,
     fix: '',
     ...clock,
     ...(notes.length === 0 ? {} : { notes }),
   };
-  return { health, unsupportedFeatures: allUnsupportedFeatures, identity, apiVersion };
+  return { health, unsupportedFeatures, system, identity, configuration, preflight, apiVersion };
+}
+
+const hasSecurityOption = ({ SecurityOptions: options }: InfoResponse, name: string) =>
+  (options ?? []).some((option) => option.split(',')[0] === `name=${name}`);
+
+const describeSystem = (
+  version: VersionResponse,
+  info: InfoResponse,
+  { isPodman, isLocal }: { readonly isPodman: boolean; readonly isLocal: boolean },
+): EngineSystem => ({
+  kind: isPodman ? 'podman' : 'docker',
+  title: isPodman ? 'Podman' : 'Docker',
+  version: version.Version,
+  architecture: version.Arch ?? '',
+  kernel: info.KernelVersion ?? '',
+  operatingSystem: info.OperatingSystem ?? '',
+  hostName: info.Name ?? '',
+  localPlatform: isLocal ? process.platform : null,
+  isDockerCe: version.Platform?.Name?.startsWith('Docker Engine') === true,
+  isSnap: info.DockerRootDir?.startsWith('/var/snap/') === true,
+  hasAppArmor: hasSecurityOption(info, 'apparmor'),
+  hasSelinux: hasSecurityOption(info, 'selinux'),
+  runsWindowsContainers: info.OSType === 'windows',
+});
+
+/** Finds the problems that show without a container: in the engine's responses, and on this machine if it runs here. */
+async function findKnownProblems(
+  system: EngineSystem,
+  info: InfoResponse,
+  podmanInfo: PodmanInfoResponse | null,
+): Promise<readonly UnsupportedFeature[]> {
+  const systemProblems = listSystemProblems(system);
+  // The other checks are about Linux.
+  if (system.runsWindowsContainers) return systemProblems;
+  const rootless = hasSecurityOption(info, 'rootless') || info.Rootless === true;
+  const isOnThisLinuxMachine = system.localPlatform === 'linux';
+  // An engine behind a local socket can still run in a virtual machine or a container, with another firewall and
+  // SELinux policy. If it has this machine's host name, it does not.
+  const sharesHostPolicies = isOnThisLinuxMachine && system.hostName === hostname();
+  return [
+    ...systemProblems,
+    ...(sharesHostPolicies && podmanInfo !== null && !rootless ? await detectForwardingProblems() : []),
+    ...(sharesHostPolicies && system.hasSelinux ? await detectSelinuxProblems() : []),
+    ...(sharesHostPolicies ? await detectIpv6Problems() : []),
+    ...listUnsupportedFeatures({
+      engineTitle: system.title,
+      rootless,
+      tunProblem: isOnThisLinuxMachine && rootless ? await findTunProblem() : null,
+      ...(podmanInfo === null ? readDockerSetup(info) : readPodmanSetup(podmanInfo, rootless)),
+    }),
+  ];
 }
 
 type EngineSpecificSetup = Omit<ContainerEngineSetup, 'engineTitle' | 'rootless' | 'tunProblem'>;
@@ -184,31 +239,4 @@ function chooseApiVersion({
   return parseMinor(engineOldestVersion) > parseMinor(newestKnownApiVersion)
     ? engineOldestVersion
     : newestKnownApiVersion;
-}
-
-/**
- * Detects whether SELinux prevents containers from opening devices, even those that the engine grants. Nodes with Open
- * vSwitch need `/dev/net/tun`.
- * @param readSelinuxFile reads a file in `/sys/fs/selinux`, or returns null if it is missing
- */
-export async function detectSelinuxProblems(
-  readSelinuxFile: (file: string) => Promise<string | null> = (file) =>
-    readFile(`/sys/fs/selinux/${file}`, 'utf8').catch(() => null),
-): Promise<readonly UnsupportedFeature[]> {
-  const [enforceFile, deviceBooleanFile] = await Promise.all([
-    readSelinuxFile('enforce'),
-    readSelinuxFile(`booleans/${selinuxDeviceBoolean}`),
-  ]);
-  const onlyLogsDenials = enforceFile?.startsWith('0') === true;
-  // The file of an SELinux boolean holds its current and its pending value, e.g. `0 0`.
-  const forbidsDevices = deviceBooleanFile?.startsWith('0') === true;
-  if (onlyLogsDenials || !forbidsDevices) return [];
-  return [
-    {
-      missingAbilities: ['tun'],
-      message: 'SELinux does not let nodes use network devices.',
-      why: 'The virtual switch in a node needs /dev/net/tun. Without it, the node has no chassis and no tunnels.',
-      fix: `sudo setsebool -P ${selinuxDeviceBoolean}=true`,
-    },
-  ];
 }

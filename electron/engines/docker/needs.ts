@@ -139,6 +139,10 @@ export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: strin
 export const needsExplicitRootUser = (needs: readonly NodeCapability[], cli: string): boolean =>
   cli === 'podman' && mergeGrants(needs).capabilities.includes('SETGID');
 
+/** Whether a node with these needs runs with the engine's AppArmor profile, if the engine has one. */
+export const isConfinedByAppArmor = (needs: readonly NodeCapability[]): boolean =>
+  needs.every((need) => grants[need].disablesAppArmor !== true);
+
 /**
  * Returns a `memlock` ulimit for nodes with shared memory. If the engine passes on an unlimited `memlock`, Corosync
  * locks everything that it maps, including its shared memory. 64 KiB is the kernel's oldest default, so setting it

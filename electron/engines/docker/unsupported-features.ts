@@ -1,5 +1,6 @@
 import { access, constants } from 'node:fs/promises';
-import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
+import type { EngineAbility, NodeSpec, UnsupportedFeature } from '../specs.ts';
+import { findUnsupportedFeature } from '../unsupported-features.ts';
 
 /** The configuration of a container engine that determines which features it supports. */
 export interface ContainerEngineSetup {
@@ -26,6 +27,15 @@ export function listUnsupportedFeatures(setup: ContainerEngineSetup): readonly U
     ...listRuncProblems(setup),
     ...listRootlessProblems(setup),
   ];
+}
+
+/** Replaces each limit that the engine cannot set by 0, which means unlimited. */
+export function omitUnsupportedLimits(
+  { memoryMiB, pids }: Pick<NodeSpec, 'memoryMiB' | 'pids'>,
+  unsupportedFeatures: readonly UnsupportedFeature[] = [],
+): Pick<NodeSpec, 'memoryMiB' | 'pids'> {
+  const lacks = (ability: EngineAbility) => findUnsupportedFeature({ traits: { unsupportedFeatures } }, [ability]);
+  return { memoryMiB: lacks('memory-limit') ? 0 : memoryMiB, pids: lacks('process-limit') ? 0 : pids };
 }
 
 /** Checks whether this user can open the tun device. Returns the problem, or null if there is none. */
@@ -57,7 +67,7 @@ function listTunProblems({ engineTitle, tunProblem }: ContainerEngineSetup): rea
   if (tunProblem === null) return [];
   return [
     {
-      missingAbilities: ['networks', 'tun'],
+      missingAbilities: ['networks', 'tun', 'delay'],
       message: `Rootless ${engineTitle} cannot run labs on this machine.`,
       why: `Their networks need /dev/net/tun, which ${tunProblem === 'missing' ? 'does not exist' : 'you may not open'}.`,
       fix: tunProblem === 'missing' ? 'sudo modprobe tun' : 'sudo chmod 666 /dev/net/tun',

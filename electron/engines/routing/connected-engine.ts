@@ -94,6 +94,9 @@ export class ConnectedEngine {
       get traits() {
         return currentEngine().traits;
       },
+      get preflight() {
+        return currentEngine().preflight;
+      },
       health: () => watch.check(),
       list: async (lab) =>
         this.isReady ? currentEngine().list(lab) : { ...emptyListing, listingErrors: [watch.getHealth().message] },

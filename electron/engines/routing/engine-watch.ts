@@ -131,6 +131,10 @@ export class EngineWatch {
     if (detection.target !== undefined) this.lastSuccessfulDetection = detection;
     this.isWatchingForLoss = false;
     if (detection.engine !== null) this.watchForLoss(detection.engine);
+    detection.engine?.preflight?.onResult((health) => {
+      if (this.detection === detection && health.state === 'ready')
+        this.setHealth({ ...health, tried: this.health.tried });
+    });
   }
 
   /** Subscribes to the engine's events only to learn when the stream closes. */

@@ -3,6 +3,7 @@ import { captureLimits, type CaptureRequest } from '../../../shared/model/captur
 import { includeClientNodes } from '../../engines/clients.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
 import { sidecarImageName, type Images } from '../../engines/images/images.ts';
+import { requireEngineAbilities } from '../../engines/unsupported-features.ts';
 import type { Labs } from '../../core/labs/labs.ts';
 import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { deferred } from '../../lib/deferred.ts';
@@ -111,6 +112,7 @@ async function createSourceOpener(
       stream.destroy();
       throw createNoFiltersError();
     };
+  await requireEngineAbilities(engine, ['capture']);
   const image = await images.ensure(sidecarImageName, onProgress, signal, engine);
   return ({ foundNode: node, engineNetworkName }) => {
     // The command finds the interface by its MAC address. If that is `unknown`, the command fails with a message that

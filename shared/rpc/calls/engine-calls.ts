@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { EngineHealth, EngineTargetInfo } from '../../model/engine.ts';
+import type { EngineHealth, EngineTargetInfo, PreflightResult } from '../../model/engine.ts';
 import type { ImageCleanup, StoredImage } from '../../model/stored-image.ts';
 import type { UserShell } from '../../shell/user-shell.ts';
 
@@ -12,6 +12,11 @@ export const engineCalls = {
    * take some seconds.
    */
   'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
+  /**
+   * Runs the preflight check of the engine target `on`, and returns the target's health after it. The result is null if
+   * the engine has no image to run it in, unless `build` allows building the sidecar's.
+   */
+  'engine.preflight': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
   /** Forgets the labs of engines that were removed from this machine, and returns their names. */
   'engine.forget': v.strictObject({}),
   /** Returns the shell for which commands are shown. */
@@ -30,6 +35,7 @@ export const engineCalls = {
 export interface EngineOutputs {
   'engine.look': EngineHealth;
   'engine.places': readonly EngineTargetInfo[];
+  'engine.preflight': { readonly result: PreflightResult | null; readonly health: EngineHealth };
   'engine.forget': readonly string[];
   'host.shell': UserShell;
   'damaged.remove': void;

@@ -4,7 +4,6 @@ import {
   linkInput,
   faultDurationSchema,
   partitionInput,
-  type KernelCheck,
   type LinksChanged,
   type LinksPreview,
 } from '../../model/link.ts';
@@ -40,11 +39,6 @@ export const faultCalls = {
    * nothing.
    */
   'links.preview': v.union([linksInput, labPartitionInput, labNameInput]),
-  /**
-   * Tests whether the engine target `on` has the kernel features that link faults and captures need. Returns null if
-   * the sidecar's image is missing, unless `build` allows building it.
-   */
-  'links.check': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
   /** Breaks the disk of a node, or cuts its power. */
   'disk.break': diskBreakInputSchema,
 } as const;
@@ -56,6 +50,5 @@ export interface FaultOutputs {
   'links.partition': LinksChanged;
   'links.heal': LinksChanged;
   'links.preview': LinksPreview;
-  'links.check': readonly KernelCheck[] | null;
   'disk.break': { readonly runId: string };
 }

@@ -17,7 +17,6 @@ import type { EngineTraits } from '../../../electron/engines/traits.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { normaliseLinks } from '../../../shared/links/change.ts';
-import { kernelAbilities } from '../../../shared/model/link.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { FakeCalls, type FakeCall } from './fake-calls.ts';
 import { FakeEvents } from './fake-events.ts';
@@ -209,7 +208,6 @@ export class FakeEngine implements Engine, Engines {
       const before = normaliseLinks(this.storedNetworks.links(lab));
       return JSON.stringify(normaliseLinks(edit(before))) === JSON.stringify(before) ? [] : [`fake links ${lab}`];
     },
-    checkKernelFeatures: async () => kernelAbilities.map((ability) => ({ ability, works: true })),
   };
 
   readonly sidecars: EngineSidecars = {

@@ -1,17 +1,17 @@
 import pLimit from 'p-limit';
+import { LabError } from '../../../../shared/errors.ts';
 import { normaliseLinks } from '../../../../shared/links/change.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
+import type { Engine } from '../../engine.ts';
 import type { FoundNode } from '../../found-resources.ts';
-import { assertEngineSupports } from '../../unsupported-features.ts';
+import { assertEngineSupports, requireEngineAbilities } from '../../unsupported-features.ts';
 import { withLinksLock, type EngineLinks, type LinkChangeOptions } from '../../links.ts';
-import type { EngineTraits } from '../../traits.ts';
 import type { DockerApi } from '../api.ts';
 import { removeHelperContainer } from '../attached-container.ts';
 import { inspectNodeOrClient, listClients, listNodes } from '../list.ts';
 import { killDockerNode } from '../nodes.ts';
 import { listNetworks } from '../networks.ts';
-import { checkKernel } from './check-kernel.ts';
 import {
   createSidecar,
   stopSidecar,
@@ -22,7 +22,7 @@ import {
   type NamedSidecar,
 } from './containers.ts';
 import { isLinkSidecar, readSidecarFaults } from './sidecar-faults.ts';
-import { filterUnexpiredLinks, waitForLinkProgram } from '../../link-program.ts';
+import { filterUnexpiredLinks, listLinkAbilities, waitForLinkProgram } from '../../link-program.ts';
 import {
   findNodeFaults,
   listLabFaults,
@@ -48,7 +48,7 @@ export class SidecarLinks implements EngineLinks {
   constructor(
     private readonly api: DockerApi,
     private readonly engineKind: 'docker' | 'podman',
-    private readonly getTraits: () => EngineTraits,
+    private readonly engine: Pick<Engine, 'traits' | 'preflight'>,
   ) {}
 
   readonly change: EngineLinks['change'] = async (lab, edit, options) => {
@@ -80,7 +80,7 @@ export class SidecarLinks implements EngineLinks {
 
   readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
     const stateBefore = await this.#readLabState(lab);
-    const { cli } = this.getTraits();
+    const { cli } = this.engine.traits;
     return planSidecarReplacements(stateBefore, normaliseLinks(edit(listLabFaults(stateBefore))), image).flatMap(
       ({ newSidecar, obsoleteSidecars }) => [
         ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
@@ -88,9 +88,6 @@ export class SidecarLinks implements EngineLinks {
       ],
     );
   };
-
-  readonly checkKernelFeatures: NonNullable<EngineLinks['checkKernelFeatures']> = (image) =>
-    checkKernel(this.api, this.engineKind, image);
 
   /** Starts a node, and reapplies its link faults in its new network namespace. */
   async startNode(id: string, start: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
@@ -179,11 +176,11 @@ export class SidecarLinks implements EngineLinks {
     replacements: readonly SidecarReplacement[],
     onCommand?: LinkChangeOptions['onCommand'],
   ): Promise<void> {
-    const traits = this.getTraits();
+    const { traits } = this.engine;
     // Refuse before anything changes if a new sidecar needs a feature that this engine lacks.
-    assertEngineSupports(
-      { traits },
-      replacements.flatMap(({ newSidecar }) => newSidecar?.needs ?? []),
+    await requireEngineAbilities(
+      this.engine,
+      replacements.flatMap(({ newSidecar, faults }) => (newSidecar === null ? [] : listLinkAbilities(faults))),
     );
     const reportCall = (line: string, call: Promise<unknown>) => {
       onCommand?.(line, call);
@@ -209,6 +206,18 @@ export class SidecarLinks implements EngineLinks {
       await createSidecar(this.api, this.engineKind, spec);
       return;
     }
+    try {
+      await this.#startLinkProgram(spec, faults);
+    } catch (error) {
+      if (!(error instanceof LabError) || error.code !== 'engine/refused') throw error;
+      // If the engine is the cause, the preflight check knows the fix. It may not have had this image before.
+      await this.engine.preflight?.run(spec.image);
+      assertEngineSupports(this.engine, listLinkAbilities(faults));
+      throw error;
+    }
+  }
+
+  async #startLinkProgram(spec: NamedSidecar, faults: readonly LabLink[]): Promise<void> {
     const sidecar = await startSidecar(this.api, this.engineKind, spec);
     try {
       await waitForLinkProgram(sidecar.attached, spec.node.node, faults);

@@ -1,0 +1,63 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { PreflightResult } from '../../../shared/model/engine.ts';
+import type { Engine } from '../../engines/engine.ts';
+import { sidecarImageName, type Images } from '../../engines/images/images.ts';
+import { runPreflight } from '../../engines/images/run-preflight.ts';
+import {
+  assertEngineSupports,
+  findUnsupportedFeature,
+  listNodeAbilities,
+  requireEngineAbilities,
+} from '../../engines/unsupported-features.ts';
+import type { Step, StepTaskContext } from '../steps/step.ts';
+
+interface PreflightStepDeps {
+  readonly engine: Engine;
+  readonly images: Pick<Images, 'ensure' | 'tag'>;
+}
+
+/** How long a deploy waits for the sidecar image, before it goes on without trying link faults. */
+const sidecarBuildTimeoutMs = 180_000;
+
+/**
+ * Adds the engine's preflight check to the steps of a deploy, if it is due or has failed. It follows the image, which
+ * it needs, and precedes everything that belongs to the lab.
+ */
+export async function withPreflightStep(deps: PreflightStepDeps, steps: readonly Step[]): Promise<readonly Step[]> {
+  const { engine } = deps;
+  const required = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes.flatMap(listNodeAbilities) : []));
+  const hasFailed = findUnsupportedFeature(engine, required)?.isFromPreflight === true;
+  if (engine.preflight?.isDue() !== true && !hasFailed) return steps;
+  const index = steps.findIndex(({ kind }) => kind !== 'image');
+  // A deploy that has its images needs no network, and must not wait for one because of this check.
+  const isBuildingAnyway = await hasMissingImage(engine, steps);
+  const run = async (task: StepTaskContext) => {
+    if (engine.preflight?.isDue() !== true) return requireEngineAbilities(engine, required);
+    if (isBuildingAnyway) await tryBuildingSidecarImage(deps, task);
+    task.note(summarise(await runPreflight(deps, task.signal)));
+    assertEngineSupports(engine, required);
+  };
+  const title = 'Test the engine, once';
+  return steps.toSpliced(index, 0, { kind: 'work', id: 'preflight', title, timeout: 900_000, commandLines: [], run });
+}
+
+async function hasMissingImage(engine: Engine, steps: readonly Step[]): Promise<boolean> {
+  const tags = steps.flatMap((step) => (step.kind === 'image' ? [step.tag] : []));
+  return (await Promise.all(tags.map((tag) => engine.images.exists(tag)))).includes(false);
+}
+
+/** A failure only means that link faults are not tried now. The first link fault builds again, and reports it. */
+async function tryBuildingSidecarImage({ engine, images }: PreflightStepDeps, task: StepTaskContext): Promise<void> {
+  const signal = AbortSignal.any([task.signal, AbortSignal.timeout(sidecarBuildTimeoutMs)]);
+  await images.ensure(sidecarImageName, task.note, signal, engine).catch((error: unknown) => {
+    if (!(error instanceof LabError) || task.signal.aborted) throw error;
+  });
+}
+
+function summarise(result: PreflightResult | null): string {
+  if (result === null) return 'not tested';
+  if (result.whyNotRun !== undefined) return `not tested: ${result.whyNotRun}`;
+  if (result.checks.some(({ works }) => !works)) return 'a feature is missing; `quorate doctor` has the fix';
+  const hasTriedLinks = result.checks.some(({ ability }) => ability === 'drop');
+  return hasTriedLinks ? 'signals, the tun device and link faults work' : 'signals and the tun device work';
+}
