@@ -29,7 +29,9 @@ export async function adviseOnEngine(
   files: SystemFiles,
 ): Promise<EngineAdvice> {
   const triedKinds = new Set(failures.map(({ kind }) => kind));
-  const installed = await listInstalledEngines(host, files);
+  const allInstalled = await listInstalledEngines(host, files);
+  const hasConfinedSnap = allInstalled.some(({ isSnap }) => isSnap) && (await hasAppArmor(files));
+  const installed = allInstalled.filter(({ isSnap }) => !(isSnap && hasConfinedSnap));
   // An address can name a program of another kind, such as Podman's socket in DOCKER_HOST.
   const [likeliest] = [
     ...failures.filter(({ isChosen }) => isChosen === true),
@@ -44,8 +46,13 @@ export async function adviseOnEngine(
     const text = `${engine.title} is installed. ${wasTried ? 'Start it.' : 'If it is not running, start it.'}`;
     return { text, fix: await engine.getStartCommand(likeliest?.address) };
   }
-  return adviseInstallation(host, triedKinds.has('podman') && !triedKinds.has('docker') ? 'podman' : 'docker', files);
+  const kind = triedKinds.has('podman') && !triedKinds.has('docker') ? 'podman' : 'docker';
+  const { text, fix } = await adviseInstallation(host, kind, files);
+  return { text: hasConfinedSnap ? `Docker's snap is installed, but cannot start nodes. ${text}` : text, fix };
 }
+
+const hasAppArmor = async (files: SystemFiles) =>
+  (await files.read('/sys/module/apparmor/parameters/enabled')).trim() === 'Y';
 
 async function adviseInstallation(
   host: HostEnvironment,

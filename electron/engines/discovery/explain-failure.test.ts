@@ -56,6 +56,18 @@ describe('with an engine that is stopped', () => {
     expect([health.fix, health.message]).toEqual([fix, expect.stringContaining(`. ${title} is installed.`)]);
   });
 
+  it("does not advise starting Docker's snap if AppArmor confines it", async () => {
+    const snap = [
+      '/snap/docker/current',
+      '/sys/module/apparmor/parameters/enabled=Y\n',
+      '/etc/os-release=ID_LIKE=debian',
+    ];
+    expect(await explain({ platform: 'linux', files: snap })).toMatchObject({
+      message: expect.stringContaining("Docker's snap is installed, but cannot start nodes."),
+      fix: 'sudo apt-get install docker.io',
+    });
+  });
+
   const files = ['/Applications/Docker.app', '/Applications/OrbStack.app', '/home/me/.colima'];
 
   it('prefers the program of the current context, with its profile', async () => {

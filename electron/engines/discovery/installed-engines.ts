@@ -7,6 +7,8 @@ export interface InstalledEngine {
   /** Its name within a sentence, e.g. `Colima` or `Rootless Docker`. */
   readonly title: string;
   readonly kind: 'docker' | 'podman';
+  /** Set for Docker's snap, on which no node starts if AppArmor confines it. */
+  readonly isSnap?: true;
   /** Matches the addresses of its sockets. */
   readonly socketPattern: RegExp;
   /** Returns the command that starts it. @param address the socket that Quorate has tried, if there is one */
@@ -82,6 +84,7 @@ function listLinuxPrograms(host: HostEnvironment, files: SystemFiles): readonly 
     {
       title: 'Docker',
       socketPattern: systemSocket,
+      isSnap: true,
       paths: ['/snap/docker/current'],
       getStartCommand: always(`${sudo}snap start docker`),
     },
