@@ -46,6 +46,8 @@ export interface ImageFiles {
 /** The node images of an engine. */
 export interface EngineImages {
   exists(tag: string): Promise<boolean>;
+  /** Whether the engine has this image, but for another processor. Only container engines implement it. */
+  hasOtherArchitecture?(tag: string): Promise<boolean>;
   /** @throws LabError 'image/unavailable' when no registry has it or none can be reached */
   pull(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
   import(source: ImageSource, signal: AbortSignal): Promise<void>;

@@ -13,7 +13,15 @@ import { requireWholeFile, maxWholeFileBytes } from '../../lib/file-end.ts';
 import { readContainerFileTail, readContainerFolder, copyIntoContainer, listContainerFolder } from './files.ts';
 import { copyLargeInto } from './large-file.ts';
 import { readEngineFacts, type EngineFacts } from './health.ts';
-import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
+import {
+  buildImage,
+  hasImage,
+  hasOtherArchitecture,
+  importImage,
+  listImages,
+  pullImage,
+  removeImage,
+} from './images.ts';
 import { hasLeasedLayers, measureImages } from './image-sizes.ts';
 import { createDockerCommandLines } from './command-lines.ts';
 import { inspectNode, listDockerResources } from './list.ts';
@@ -130,6 +138,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
 
     images: {
       exists: (tag) => hasImage(api, tag),
+      hasOtherArchitecture: (tag) => hasOtherArchitecture(api, tag, facts?.system.architecture ?? ''),
       pull: (tag, onLine, signal) => pullImage(api, tag, onLine, signal),
       import: (source, signal) => importImage(api, source, signal),
       build: async (source, onLine, signal) => buildImage(api, await readBuildArguments(), source, onLine, signal),

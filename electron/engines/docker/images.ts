@@ -29,6 +29,15 @@ export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
   return response.Id !== undefined;
 }
 
+/** Whether the engine has an image with this tag for another architecture than its own. False if either is unknown. */
+export async function hasOtherArchitecture(api: DockerApi, tag: string, engineArchitecture: string): Promise<boolean> {
+  const { Architecture: architecture } = await api.withClient(
+    { purpose: `inspect the image ${tag}`, acceptedStatuses: [404] },
+    (docker) => docker.getImage(tag).inspect(),
+  );
+  return Boolean(architecture) && engineArchitecture !== '' && architecture !== engineArchitecture;
+}
+
 /** Whether an image that the engine has names a command or an entry point. */
 export async function hasOwnCommand(api: DockerApi, tag: string): Promise<boolean> {
   const { Config: config } = await api.withClient({ purpose: `inspect the image ${tag}` }, (docker) =>

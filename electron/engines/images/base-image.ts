@@ -1,10 +1,11 @@
 import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
-import type { DebianSuite } from '../../lib/debian-suites.ts';
+import { debianVersions, type DebianSuite } from '../../lib/debian-suites.ts';
 import { hasProgram, thisHost } from '../../lib/host.ts';
 import type { BootstrapSource } from './bootstrap-common.ts';
 import { debianArchiveUrl, findFailedMirror, isMissingSuiteError } from '../debian-archive.ts';
+import { rateLimitPattern } from './build-fix.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
 
@@ -19,9 +20,26 @@ export interface BaseImageOptions {
   readonly suite: DebianSuite;
 }
 
-/** Returns the tag of a base image of this Debian suite if the engine has one, or else null. */
+/** Lists two names under which the registry has Debian's official image of a suite. */
+const listRegistryTags = (suite: DebianSuite) => [`debian:${suite}-slim`, `debian:${debianVersions[suite]}-slim`];
+
+/**
+ * Whether an engine has an image on which it can build. An image for another processor makes the build fail with the
+ * containerd image store, and the nodes run emulated with the older store.
+ */
+export const canBuildOn = async ({ images }: Engine, tag: string): Promise<boolean> =>
+  (await images.exists(tag)) && (await images.hasOtherArchitecture?.(tag)) !== true;
+
+/** Returns the tag of a base image of this Debian suite if the engine has one for its processor, or else null. */
 export async function findBaseImage(engine: Engine, suite: DebianSuite): Promise<string | null> {
-  for (const tag of [`quorate/base:${suite}`, `debian:${suite}-slim`]) if (await engine.images.exists(tag)) return tag;
+  for (const tag of [`quorate/base:${suite}`, ...listRegistryTags(suite)])
+    if (await canBuildOn(engine, tag)) return tag;
+  return null;
+}
+
+/** Returns a name of Debian's image that the engine does not have, since a pull would replace the user's image. */
+async function findFreeRegistryTag(engine: Engine, suite: DebianSuite): Promise<string | null> {
+  for (const tag of listRegistryTags(suite)) if (!(await engine.images.exists(tag))) return tag;
   return null;
 }
 
@@ -39,8 +57,15 @@ export async function ensureBaseImage(
   const { engine, suite, canBootstrap, isRoot = process.getuid?.() === 0 } = options;
   const existingTag = await findBaseImage(engine, suite);
   if (existingTag !== null) return existingTag;
-  const failedAttempts: string[] = [];
-  let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
+  const { cli } = engine.traits;
+  const registryTag = await findFreeRegistryTag(engine, suite);
+  const failedAttempts =
+    registryTag === null
+      ? [`${listRegistryTags(suite).join(' and ')} are for another processor than the engine's.`]
+      : [];
+  // Quorate sends no credentials, whereas the engine's own command uses those of its login.
+  const pullCommand = `\`${cli} pull ${registryTag ?? `debian:${suite}-slim`}\``;
+  let fix = `Pull it with ${pullCommand}. Without a registry, save the image on a machine that has it, then load it here: \`${cli} load < quorate-base.tar\``;
   const bootstrapProgram = canBootstrap ? await findBootstrapProgram(isRoot) : null;
   if (canBootstrap && bootstrapProgram === null && (await hasProgram(thisHost(), 'apt-get')))
     fix = describeInstallFix(isRoot);
@@ -60,8 +85,9 @@ export async function ensureBaseImage(
       return false;
     }
   };
-  const registryTag = `debian:${suite}-slim`;
-  if (await tryMethod(`Pull ${registryTag}`, () => engine.images.pull(registryTag, onLine, signal))) return registryTag;
+  const tryPull = (tag: string) => tryMethod(`Pull ${tag}`, () => engine.images.pull(tag, onLine, signal));
+  if (registryTag !== null && (await tryPull(registryTag))) return registryTag;
+  const isRateLimited = failedAttempts.some((attempt) => rateLimitPattern.test(attempt));
   if (bootstrapProgram !== null) {
     const { name: programName, bootstrap } = bootstrapProgram;
     const tag = `quorate/base:${suite}`;
@@ -70,6 +96,8 @@ export async function ensureBaseImage(
       bootstrapFromAnyMirror((mirrors) => bootstrap({ suite, ...mirrors }, importTar, onLine, signal), onLine);
     if (await tryMethod(`Bootstrap Debian (${suite}) with ${programName}`, build)) return tag;
   }
+  if (isRateLimited)
+    fix = `The registry has refused more pulls without a login. Run \`${cli} login\` and ${pullCommand}, then try again.`;
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {
     fix,
     detail: failedAttempts.join('\n\n'),

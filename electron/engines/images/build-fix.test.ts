@@ -7,3 +7,9 @@ it('advises a build of Quorate if the programs for the nodes are missing', () =>
   const error = addBuildFix(new LabError('image/build-failed', 'The build failed.', { detail }));
   expect((error as LabError).fix).toContain('`npm run build`');
 });
+
+it('advises a login if the registry refuses the image of a FROM line', () => {
+  const detail = 'toomanyrequests: You have reached your pull rate limit.';
+  const error = addBuildFix(new LabError('image/build-failed', 'The build failed.', { detail }));
+  expect((error as LabError).fix).toContain('Log in');
+});

@@ -1,5 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 
+/** Matches how a registry refuses a client that has pulled too often (OCI distribution spec, `TOOMANYREQUESTS`). */
+export const rateLimitPattern = /toomanyrequests|pull rate limit|429 Too Many Requests/i;
+
 /**
  * Patterns in the output of a failed build (from apt or the engine), each with the fix to suggest. The first match
  * wins.
@@ -12,6 +15,10 @@ const fixes: readonly (readonly [RegExp, string])[] = [
   [
     /Temporary failure resolving|Could not resolve|Could not connect|Unable to connect|Failed to fetch/,
     'Containers cannot download Debian packages. Check the network, DNS and proxy of the engine, then deploy again.',
+  ],
+  [
+    rateLimitPattern,
+    'The registry has refused more pulls without a login. Log in with the command of your engine, and pull the image of the `FROM` line with it. Then deploy again.',
   ],
   [
     /stat dist\/|"\/dist": not found/,

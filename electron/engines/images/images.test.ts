@@ -92,6 +92,52 @@ describe('Images', () => {
     expect(lines).toEqual(['Pull debian:trixie-slim', 'pulling debian:trixie-slim']);
   });
 
+  describe('with images for another processor', () => {
+    const pulled: string[] = [];
+    function addForeign(...tags: readonly string[]) {
+      pulled.length = 0;
+      tags.forEach((tag) => engine.imageTags.add(tag));
+      engine.images.hasOtherArchitecture = async (tag) => tags.includes(tag);
+      engine.images.pull = async (tag) => {
+        pulled.push(tag);
+        engine.imageTags.add(tag);
+      };
+    }
+
+    it("pulls Debian under its other name, which leaves the user's image alone", async () => {
+      addForeign('debian:trixie-slim', 'quorate/base:trixie');
+      expect(await images.state('base:trixie')).toBe('to-build');
+      await images.ensure('microovn', quiet, signal);
+      expect([pulled, await images.state('base:trixie')]).toEqual([['debian:13-slim'], 'ready']);
+    });
+
+    it('replaces none if both names are taken, and says so', async () => {
+      addForeign('debian:trixie-slim', 'debian:13-slim');
+      await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
+        detail: expect.stringContaining('for another processor') as string,
+      });
+      expect(pulled).toEqual([]);
+    });
+
+    it('builds a parent again', async () => {
+      addForeign(await images.tag('ovn'));
+      await images.ensure('microovn', quiet, signal);
+      expect(built()).toHaveLength(2);
+    });
+  });
+
+  it.each(['linux', 'darwin'] as const)('after a rate limit on %s, advises a pull with a login', async (platform) => {
+    await writeFile(join(resources, 'apt-get'), '', { mode: 0o755 });
+    vi.stubEnv('PATH', resources);
+    images = new Images({ engine, imagesFolder: resources, platform });
+    const detail = 'toomanyrequests: You have reached your unauthenticated pull rate limit.';
+    engine.images.pull = () => Promise.reject(new LabError('image/unavailable', 'Not pulled.', { detail }));
+    await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
+      fix: expect.stringContaining('`docker login` and `docker pull debian:trixie-slim`') as string,
+    });
+    vi.unstubAllEnvs();
+  });
+
   it('without a base image, says what was tried and how to load one', async () => {
     await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
       code: 'image/unavailable',

@@ -3,7 +3,7 @@ import { fromWireError, LabError, toWireError, type WireError } from '../../../s
 import type { ImageState } from '../../../shared/model/recipe.ts';
 import type { ImageBuildProgress } from '../../../shared/model/stored-image.ts';
 import type { Engine } from '../engine.ts';
-import { ensureBaseImage, findBaseImage, type BaseImageOptions } from './base-image.ts';
+import { canBuildOn, ensureBaseImage, findBaseImage, type BaseImageOptions } from './base-image.ts';
 import { findDebianSuite, type DebianSuite } from '../../lib/debian-suites.ts';
 import { addBuildFix } from './build-fix.ts';
 import { BuildScheduler } from './build-scheduler.ts';
@@ -261,7 +261,7 @@ export class Images {
       return existingTag ?? this.runTrackedBuild(name, engine, getBase, onLine, signal);
     }
     const tag = await this.tag(name);
-    if (await engine.images.exists(tag)) return tag;
+    if (await canBuildOn(engine, tag)) return tag;
     const build = async () => {
       const source = await this.readSource(name);
       const parentTag = await this.joinBuild(source.parent, engine, onLine, signal);
