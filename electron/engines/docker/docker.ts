@@ -188,6 +188,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       cli: traits.cli,
       isLocal: options.isLocal !== false,
       links: linkSidecars,
+      hasSelinux: () => facts?.system.hasSelinux === true,
       exec,
     }),
     volumes: { list: (lab) => listLabVolumes(api, lab), remove: (name) => removeVolume(api, name) },

@@ -17,6 +17,7 @@ import {
   buildProxiedApplicationBody,
   formatClientCommand,
   getApplicationContainerName,
+  type ClientEngine,
 } from './containers.ts';
 import { readContainerLog } from './log.ts';
 import { assertMountsAreShared } from './mounts.ts';
@@ -30,6 +31,7 @@ interface DockerClientsDependencies extends Pick<NodeAccess, 'exec'> {
   /** False for an engine on another machine. */
   readonly isLocal: boolean;
   readonly links: SidecarLinks;
+  readonly hasSelinux: () => boolean;
 }
 
 /** The `EngineClients` of Docker and Podman. */
@@ -64,8 +66,8 @@ export class DockerClients implements EngineClients {
   }
 
   async create(spec: ClientSpec): Promise<FoundNode> {
-    const { api, kind } = this.dependencies;
-    const id = await this.#createContainer(buildClientBody(spec, kind));
+    const { api } = this.dependencies;
+    const id = await this.#createContainer(buildClientBody(spec, this.#engine));
     try {
       for (const { name, address } of spec.networks.slice(1)) await connectContainer(api, id, name, address);
       const client = await inspectNodeOrClient(api, id);
@@ -78,11 +80,14 @@ export class DockerClients implements EngineClients {
   }
 
   async start(client: FoundNode, spec: ClientSpec, signal: AbortSignal): Promise<AttachedProcess> {
-    const { api, kind, links } = this.dependencies;
+    const { api, links } = this.dependencies;
     if (spec.proxy === undefined) return this.#startWithLinkFaults(client.id, spec);
     await links.startNode(client.id, () => startDockerNode(api, client.id));
     await this.#waitForProxy(client, spec.proxy, signal);
-    return this.#startApplication(await this.#createContainer(buildProxiedApplicationBody(spec, client, kind)), spec);
+    return this.#startApplication(
+      await this.#createContainer(buildProxiedApplicationBody(spec, client, this.#engine)),
+      spec,
+    );
   }
 
   async list(lab?: string): Promise<readonly FoundNode[]> {
@@ -108,7 +113,11 @@ export class DockerClients implements EngineClients {
   }
 
   formatCommand(spec: ClientSpec): Promise<string> {
-    return Promise.resolve(formatClientCommand(this.dependencies.cli, spec));
+    return Promise.resolve(formatClientCommand(this.dependencies.cli, spec, this.#engine));
+  }
+
+  get #engine(): ClientEngine {
+    return { kind: this.dependencies.kind, hasSelinux: this.dependencies.hasSelinux() };
   }
 
   /** This call cannot be cancelled, because the engine would create the container anyway. */

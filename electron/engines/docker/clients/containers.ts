@@ -4,11 +4,15 @@ import type { ClientProxy, ClientSpec } from '../../clients.ts';
 import type { FoundNode } from '../../found-resources.ts';
 import { clientPurpose, labelKeys } from '../../labels.ts';
 import { buildCapabilityConfig, buildUlimit } from '../needs.ts';
+import type { EngineSystem } from '../system.ts';
 
 // A client node is one container, unless it has a proxy. The proxy must listen before the application starts, and only
 // a running container has a network. So the proxy's container is then the client node, and the application joins it.
 
 type EngineKind = 'docker' | 'podman';
+
+/** The properties of an engine that a client's containers depend on. */
+export type ClientEngine = Pick<EngineSystem, 'kind' | 'hasSelinux'>;
 
 /** Returns the name of a client node's container. */
 export const getClientContainerName = ({ lab, node }: Pick<ClientSpec, 'lab' | 'node'>): string =>
@@ -19,9 +23,9 @@ export const getApplicationContainerName = ({ name, labels }: Pick<FoundNode, 'n
   labels[labelKeys.proxy] === undefined ? name : `${name}.application`;
 
 /** Builds the body of `POST /containers/create` for the container that has a client node's addresses. */
-export function buildClientBody(spec: ClientSpec, engineKind: EngineKind): ContainerCreateOptions {
+export function buildClientBody(spec: ClientSpec, engine: ClientEngine): ContainerCreateOptions {
   const { lab, node, networks, proxy } = spec;
-  const body = proxy === undefined ? buildApplicationPart(spec, engineKind) : buildProxyPart(proxy, engineKind);
+  const body = proxy === undefined ? buildApplicationPart(spec, engine) : buildProxyPart(proxy, engine.kind);
   const [firstNetwork] = networks;
   return {
     ...body,
@@ -47,9 +51,9 @@ export function buildClientBody(spec: ClientSpec, engineKind: EngineKind): Conta
 export function buildProxiedApplicationBody(
   spec: ClientSpec,
   client: FoundNode,
-  engineKind: EngineKind,
+  engine: ClientEngine,
 ): ContainerCreateOptions {
-  const body = buildApplicationPart(spec, engineKind);
+  const body = buildApplicationPart(spec, engine);
   return {
     ...body,
     name: getApplicationContainerName(client),
@@ -73,8 +77,15 @@ const formatEnvironment = (variables: Readonly<Record<string, string>>) =>
 const listUlimits = (engineKind: EngineKind) =>
   engineKind === 'podman' ? [buildUlimit('nofile'), buildUlimit('nproc')] : [];
 
+/**
+ * SELinux does not let a labelled container read the user's folders (Podman's troubleshooting.md, section 2). The other
+ * remedy, the option `z`, would relabel the user's files for good.
+ */
+const listSecurityOptions = ({ mounts }: ClientSpec, { hasSelinux }: ClientEngine) =>
+  hasSelinux && mounts.length > 0 ? ['no-new-privileges', 'label=disable'] : ['no-new-privileges'];
+
 /** The application keeps the engine's default capabilities, because images rely on them, e.g. to switch users. */
-function buildApplicationPart(spec: ClientSpec, engineKind: EngineKind): ContainerCreateOptions {
+function buildApplicationPart(spec: ClientSpec, engine: ClientEngine): ContainerCreateOptions {
   return {
     Image: spec.image,
     ...(spec.command.length === 0 ? {} : { Cmd: [...spec.command] }),
@@ -87,14 +98,14 @@ function buildApplicationPart(spec: ClientSpec, engineKind: EngineKind): Contain
     StopSignal: 'SIGKILL',
     HostConfig: {
       Init: true,
-      SecurityOpt: ['no-new-privileges'],
+      SecurityOpt: listSecurityOptions(spec, engine),
       Mounts: spec.mounts.map(({ folder, path, isReadOnly }) => ({
         Type: 'bind',
         Source: folder,
         Target: path,
         ReadOnly: isReadOnly,
       })),
-      Ulimits: listUlimits(engineKind),
+      Ulimits: listUlimits(engine.kind),
       RestartPolicy: { Name: 'no' },
       LogConfig: { Type: 'json-file', Config: { 'max-size': '5m' } },
     },
@@ -116,14 +127,15 @@ function buildProxyPart({ image, command, environment }: ClientProxy, engineKind
 }
 
 /** Formats the shell command that runs a client node's application. It names the variables without their values. */
-export function formatClientCommand(cli: string, spec: ClientSpec): string {
+export function formatClientCommand(cli: string, spec: ClientSpec, engine: ClientEngine): string {
   const { networks, mounts, workingFolder, proxy } = spec;
   const networkArguments =
     proxy === undefined
       ? networks.flatMap(({ name, address }) => ['--network', name, '--ip', address])
       : ['--network', `container:${getClientContainerName(spec)}`];
   return `${cli} ${formatShellLine([
-    ...['run', '--rm', '--interactive', '--init', '--security-opt', 'no-new-privileges'],
+    ...['run', '--rm', '--interactive', '--init'],
+    ...listSecurityOptions(spec, engine).flatMap((option) => ['--security-opt', option]),
     ...networkArguments,
     ...mounts.flatMap(({ folder, path, isReadOnly }) => ['--volume', `${folder}:${path}${isReadOnly ? ':ro' : ''}`]),
     ...(workingFolder === undefined ? [] : ['--workdir', workingFolder]),
