@@ -4,6 +4,7 @@ import type { Catalogue } from '../core/recipes/catalogue.ts';
 import { buildImagesInOrder, listPrebuiltImages } from '../core/recipes/node-images.ts';
 import { sidecarImageName, type Images } from '../engines/images/images.ts';
 import { runPreflight } from '../engines/images/run-preflight.ts';
+import { lacksLinkChecks } from '../engines/preflight.ts';
 import type { EngineTargets } from '../engines/routing/engine-targets.ts';
 
 /** The services that {@link prebuildAppImages} uses. */
@@ -31,7 +32,8 @@ export async function prebuildAppImages({ targets, images, recipes }: PrebuildDe
   // The empty callback discards the build's output.
   const prebuild = (name: string) => images.prebuild(name, () => {}, signal);
   const runPreflightIfDue = async () => {
-    if (targets.main.preflight?.isDue() !== true) return;
+    const result = targets.main.preflight?.getResult();
+    if (result === undefined || (result !== null && !lacksLinkChecks(result))) return;
     await prebuild(sidecarImageName);
     await runPreflight({ engine: targets.main, images }, signal);
   };

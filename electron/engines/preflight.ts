@@ -5,8 +5,8 @@ import type { EngineHealth, PreflightResult } from '../../shared/model/engine.ts
  * Its result is stored until the engine's version or kernel changes, and its failures are unsupported features.
  */
 export interface EnginePreflight {
-  /** Whether no valid result was stored at the last health check. */
-  isDue(): boolean;
+  /** Returns the result that was stored at the last health check, or null if the check is due. */
+  getResult(): PreflightResult | null;
   /**
    * Runs the check. An error that says nothing about labs becomes the result's `whyNotRun`.
    * @param image the tag of any image with `sh` and `timeout`. Link faults are only tried in the sidecar image
@@ -18,3 +18,8 @@ export interface EnginePreflight {
   /** Calls the listener with the engine's health after each result. */
   onResult(listener: (health: EngineHealth) => void): void;
 }
+
+/** Whether nodes have started in a check, but it could not try link faults because it lacked the sidecar image. */
+export const lacksLinkChecks = ({ checks }: PreflightResult): boolean =>
+  checks.some(({ ability, works }) => ability === 'start' && works) &&
+  checks.every(({ ability }) => ability !== 'drop');

@@ -33,6 +33,14 @@ it('builds the sidecar image for the check only if the deploy builds an image an
   expect(withoutImage.preflight.images).toEqual(['quorate/net:1']);
 });
 
+it('catches up on link faults with the next deploy that builds an image', async () => {
+  const { fake, preflight } = createUntested();
+  await fake.deploy('microovn');
+  const { runId } = await fake.runs.deploy({ recipe: 'postgres', name: 'b', nodes: 1 });
+  await fake.runs.waitUntilSettled(runId);
+  expect(preflight.images).toEqual(['quorate/microovn:1', 'quorate/net:1']);
+});
+
 it('tests in the node image if the sidecar image cannot be built', async () => {
   const { fake, preflight } = createUntested();
   const images = {

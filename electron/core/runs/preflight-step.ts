@@ -3,12 +3,8 @@ import type { PreflightResult } from '../../../shared/model/engine.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { sidecarImageName, type Images } from '../../engines/images/images.ts';
 import { runPreflight } from '../../engines/images/run-preflight.ts';
-import {
-  assertEngineSupports,
-  findUnsupportedFeature,
-  listNodeAbilities,
-  requireEngineAbilities,
-} from '../../engines/unsupported-features.ts';
+import { lacksLinkChecks } from '../../engines/preflight.ts';
+import { assertEngineSupports, findUnsupportedFeature, listNodeAbilities } from '../../engines/unsupported-features.ts';
 import type { Step, StepTaskContext } from '../steps/step.ts';
 
 interface PreflightStepDeps {
@@ -25,19 +21,20 @@ const sidecarBuildTimeoutMs = 180_000;
  */
 export async function withPreflightStep(deps: PreflightStepDeps, steps: readonly Step[]): Promise<readonly Step[]> {
   const { engine } = deps;
+  const result = engine.preflight?.getResult();
+  if (result === undefined) return steps;
   const required = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes.flatMap(listNodeAbilities) : []));
-  const hasFailed = findUnsupportedFeature(engine, required)?.isFromPreflight === true;
-  if (engine.preflight?.isDue() !== true && !hasFailed) return steps;
-  const index = steps.findIndex(({ kind }) => kind !== 'image');
   // A deploy that has its images needs no network, and must not wait for one because of this check.
-  const isBuildingAnyway = await hasMissingImage(engine, steps);
+  const buildsSidecarImage = (result === null || lacksLinkChecks(result)) && (await hasMissingImage(engine, steps));
+  const hasFailed = findUnsupportedFeature(engine, required)?.isFromPreflight === true;
+  if (result !== null && !buildsSidecarImage && !hasFailed) return steps;
   const run = async (task: StepTaskContext) => {
-    if (engine.preflight?.isDue() !== true) return requireEngineAbilities(engine, required);
-    if (isBuildingAnyway) await tryBuildingSidecarImage(deps, task);
+    if (buildsSidecarImage) await tryBuildingSidecarImage(deps, task);
     task.note(summarise(await runPreflight(deps, task.signal)));
     assertEngineSupports(engine, required);
   };
-  const title = 'Test the engine, once';
+  const index = steps.findIndex(({ kind }) => kind !== 'image');
+  const title = 'Test the engine';
   return steps.toSpliced(index, 0, { kind: 'work', id: 'preflight', title, timeout: 900_000, commandLines: [], run });
 }
 
@@ -58,6 +55,5 @@ function summarise(result: PreflightResult | null): string {
   if (result === null) return 'not tested';
   if (result.whyNotRun !== undefined) return `not tested: ${result.whyNotRun}`;
   if (result.checks.some(({ works }) => !works)) return 'a feature is missing; `quorate doctor` has the fix';
-  const hasTriedLinks = result.checks.some(({ ability }) => ability === 'drop');
-  return hasTriedLinks ? 'signals, the tun device and link faults work' : 'signals and the tun device work';
+  return lacksLinkChecks(result) ? 'signals and the tun device work' : 'signals, the tun device and link faults work';
 }

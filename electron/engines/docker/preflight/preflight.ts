@@ -26,8 +26,8 @@ export class DockerPreflight implements EnginePreflight {
 
   constructor(private readonly dependencies: DockerPreflightDependencies) {}
 
-  isDue(): boolean {
-    return this.dependencies.getFacts().preflight === null;
+  getResult(): PreflightResult | null {
+    return this.dependencies.getFacts().preflight;
   }
 
   async run(image: string, signal = new AbortController().signal): Promise<PreflightResult> {
