@@ -8,7 +8,7 @@
   import Notice from '../parts/notice.svelte';
 
   /**
-   * A warning on the home page about a problem of a working container engine, with the command that fixes it and a
+   * A warning on the home page about a problem of a container engine that responds, with the command that fixes it and a
    * button to check again.
    */
   interface Props {
@@ -26,7 +26,7 @@
   }
 </script>
 
-<Notice kind="warn" title={note.message} text={note.why}>
+<Notice kind={note.blocksLabs ? 'danger' : 'warn'} title={note.message} text={note.why}>
   {#if note.fix !== ''}<div class="fix"><CommandLine command={note.fix} /></div>{/if}
   {#snippet actions()}
     <Button small icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>

@@ -1,4 +1,4 @@
-import type { EngineHealth } from '../../shared/model/engine.ts';
+import { findBlockingNote, type EngineHealth } from '../../shared/model/engine.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 import { formatMemorySize } from './format.ts';
 import { words } from './words.ts';
@@ -25,6 +25,8 @@ export function buildEngineStatus(health: EngineHealth | null): EngineStatus {
   if (health === null || health.state === 'looking')
     return { mark: 'run', tone: 'dim', title: words.engine.searching, capacity: '' };
   const engineName = getEngineDisplayName(health);
+  if (findBlockingNote(health) !== undefined)
+    return { mark: 'danger', tone: 'danger', title: words.engine.needsFix(engineName), capacity: '' };
   switch (health.state) {
     case 'ready':
       return {

@@ -1,10 +1,14 @@
 import { expect, type Page } from '@playwright/test';
 import { test as base } from './shell/test.ts';
+import { explainPreflightFailures } from '../../electron/engines/docker/preflight/explain-failures.ts';
+import type { EngineSystem } from '../../electron/engines/docker/system.ts';
+import { buildHealthNotes } from '../../electron/engines/unsupported-features.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
 import { courseCards, realRecipes } from './shell/real-cards.ts';
 import { ownCard } from './shell/recipe-folders.ts';
 import { chooseFile, labs } from './shell/screen.ts';
-import { lab, type Scene } from './shell/stage.ts';
+import { lab, ready, type Scene } from './shell/stage.ts';
 
 /** Home with the shipped recipes and walkthroughs. */
 const test = base.extend({
@@ -183,4 +187,24 @@ test("the lines of a lab's card do not overlap in a short window", async ({ page
     expect(gaps).toHaveLength(2);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
   }
+});
+
+test("the failures of the engine's preflight check stay until a new check passes", async ({ page, show }) => {
+  const failed = (ability: 'signal' | 'drop', why: string) => ({ ability, works: false, why });
+  const system = { kind: 'docker', title: 'Docker', version: '28.5.2', hasAppArmor: true, localPlatform: 'linux' };
+  const ubuntu = { ...system, kernel: '5.4.0-216-generic', operatingSystem: 'Ubuntu 20.04.6 LTS' } as EngineSystem;
+  const checks = [failed('signal', 'sh: 3: kill: Permission denied'), failed('drop', 'nft: Could not process rule')];
+  let engine: EngineHealth = { ...ready, ...buildHealthNotes(explainPreflightFailures(checks, ubuntu)) };
+  const preflight = async () => ({ result: { checks: [] }, health: (engine = ready) });
+  await show({ engine, calls: { 'engine.look': async () => engine, 'engine.preflight': preflight } });
+  const signals = page.getByRole('group', { name: /cannot signal each other/ });
+  await expect(signals).toContainText('--only-upgrade docker.io');
+  const status = page.getByRole('banner').getByRole('status');
+  await expect(status).toHaveText('Docker needs a fix');
+  const links = page.getByRole('group', { name: /link faults do not work/ });
+  await expect(links).toContainText('Install a newer kernel');
+  await expect(links.getByRole('button')).toHaveAccessibleName('Refresh');
+  await links.getByRole('button').click();
+  await expect(signals.or(links)).toHaveCount(0);
+  await expect(status).toContainText('is ready');
 });

@@ -18,7 +18,10 @@ export const allowDevicesCommand = `sudo setsebool -P ${selinuxDeviceBoolean}=tr
 export const describeMissingLinkFaults = (kind: keyof typeof linkFaultKernels): [readonly EngineAbility[], string] =>
   kind === 'drop'
     ? [['drop', 'delay'], 'Partitions and other link faults do not work.']
-    : [['delay'], 'Delays, rate limits and all faults of an underlay network do not work, including its partitions.'];
+    : [
+        ['delay'],
+        'Delays, rate limits and faults of an underlay do not work, so a partition must leave the underlay out.',
+      ];
 
 /** Lists the problems that follow from an engine's system for certain, so that no container has to try them. */
 export function listSystemProblems(system: EngineSystem): readonly UnsupportedFeature[] {

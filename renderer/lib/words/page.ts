@@ -33,6 +33,7 @@ export const pageWords = {
     genericName: 'The container engine',
     searching: 'Looking for a container engine…',
     ready: (engine: string, version: string) => `${engine} ${version} is ready`,
+    needsFix: (engine: string) => `${engine} needs a fix`,
     notFound: 'No container engine',
     permissionDenied: (engine: string) => `${engine}: no permission`,
     unresponsive: (engine: string) => `${engine} is not responding`,

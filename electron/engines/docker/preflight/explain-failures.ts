@@ -32,12 +32,12 @@ export function explainPreflightFailures(
         return works('unconfined-signal') === true
           ? explain(
               ['confined-signals'],
-              'AppArmor does not let the processes in a node signal each other, so services could not be stopped.',
+              'Most labs cannot run, because AppArmor does not let the processes in a node signal each other.',
               fixAppArmorProfile(system),
             )
           : explain(
               ['signals'],
-              'The processes in a node cannot signal each other, so services could not be stopped.',
+              'Labs cannot run, because the processes in a node cannot signal each other.',
               system.hasAppArmor ? fixAppArmorProfile(system) : (findKernelUpdate(system) ?? noFix),
             );
       case 'tun':
