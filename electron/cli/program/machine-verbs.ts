@@ -6,7 +6,7 @@ import { jsonOption, wantsJson, type WithJsonOption, type CommandRunner } from '
 export function addMachineVerbs(program: Command, runner: CommandRunner): void {
   program
     .command('doctor')
-    .description('check whether labs can run on this machine, and say how to fix problems')
+    .description('test whether labs can run on this machine, and say how to fix problems')
     .option('--clean', 'remove old node images that no container uses, and forget labs whose engine was removed')
     .option('--links', 'test link faults and packet capture, even if their image has to be built first')
     .addOption(jsonOption())
