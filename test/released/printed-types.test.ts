@@ -29,7 +29,7 @@ const commands: Partial<Record<OutputName, readonly string[]>> = {
   forecast: ['partition --forecast'],
   experiments: ['experiment'],
   'experiment-preview': ['experiment --dry-run'],
-  experiment: ['experiment NAME', 'experiment --seed'],
+  experiment: ['experiment NAME', 'experiment --seed', 'run --during'],
   reports: ['report'],
   'recipe-cases': ['recipe test --list'],
   removed: ['recipe remove'],

@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { labelKeys } from '../../electron/engines/labels.ts';
 import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import type { ApprovalStore } from '../../electron/core/recipe-folders/storage/approval-store.ts';
@@ -89,6 +90,13 @@ it.each(['etcd', 'patroni', 'valkey'])(
     expect(file.data).toMatchObject({ ...today.data, programs: expect.any(Map) as unknown });
   },
 );
+
+it.each(['etcd', 'patroni', 'valkey'])('a lab of %s from 68284824 keeps its scripts for applications', (recipe) => {
+  const label = getReleasedLab(recipe, '68284824').networks[0]?.labels['io.quorate.recipe-file'] ?? '';
+  const { application } = parse((JSON.parse(label) as { text: string }).text) as { application: string | object };
+  const written = typeof application === 'string' ? { variables: application, proxy: null } : application;
+  expect(filesOf(recipe, '68284824').file.application).toEqual(written);
+});
 
 const backend = useCompatibilityBackend('recipe-folders');
 const records = JSON.parse(readFileSync(recordingPath('19e4a0b2', 'state/recipes/recipes.json'), 'utf8')) as {

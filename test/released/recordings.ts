@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The released commits, oldest first. `test/fixtures/released/README.md` describes their recordings. */
-export const releases = ['6e241ea', '57292c8', '19e4a0b2', 'ea21df4a'] as const;
+export const releases = ['6e241ea', '57292c8', '19e4a0b2', 'ea21df4a', '68284824'] as const;
 export type Release = (typeof releases)[number];
 
 /** Returns the path of a file recorded from a release, for the backward compatibility tests. */
@@ -15,15 +15,17 @@ export function readReleaseRecording<T>(release: Release, name: string): T[] {
   return lines.split('\n').map((line) => JSON.parse(line) as T);
 }
 
-/** Reads the recording with this name from every release, and adds the release to each line. */
-export const readAllReleaseRecordings = <T extends object>(name: string) =>
-  releases.flatMap((release) => readReleaseRecording<T>(release, name).map((line) => ({ release, ...line })));
+/** Reads the recording with this name from every release since `first`, and adds the release to each line. */
+export const readAllReleaseRecordings = <T extends object>(name: string, first: Release = releases[0]) =>
+  releases
+    .slice(releases.indexOf(first))
+    .flatMap((release) => readReleaseRecording<T>(release, name).map((line) => ({ release, ...line })));
 
 /** What a command of a release printed with `--json`. Output in JSON Lines is stored as an array. */
 export interface RecordedCommandOutput {
   readonly command: string;
   readonly recipe: string;
-  /** The fault that preceded the command, e.g. `kill`. Absent if the lab was healthy. */
+  /** What set the lab apart, e.g. `kill` or `zones`. Absent if it was healthy, and had the default settings. */
   readonly after?: string;
   readonly output: unknown;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { Preferences } from '../../electron/desktop/preferences.ts';
 import { Results } from '../../electron/features/trials/results.ts';
 import { LabStore } from '../../electron/engines/routing/lab-store.ts';
 import { readReleaseRecording, recordingPath, releases } from './recordings.ts';
@@ -19,4 +20,12 @@ it.each([
   const { nodes, networks } = JSON.parse(text) as Record<string, unknown>;
   const labs = await new LabStore(recordingPath(release, folder)).read();
   expect(labs.get('docker')).toMatchObject({ nodes, networks });
+});
+
+it('reads the preferences of the desktop app of 68284824', async () => {
+  const preferences = new Preferences(recordingPath('68284824', 'state'), (error) => expect.fail(String(error)));
+  await preferences.load();
+  expect(preferences.values).toMatchObject(
+    JSON.parse(readFileSync(recordingPath('68284824', 'state/desktop.json'), 'utf8')) as object,
+  );
 });

@@ -15,7 +15,8 @@ import { readAllReleaseRecordings, recordingPath, type Release } from './recordi
 export interface StoredLab {
   readonly recipe: string;
   readonly networks: readonly Pick<NetworkSpec, 'name' | 'subnet' | 'internal' | 'labels'>[];
-  readonly nodes: readonly Required<Pick<NodeSpec, 'name' | 'labels' | 'networks' | 'volumes'>>[];
+  readonly nodes: readonly (Required<Pick<NodeSpec, 'name' | 'labels' | 'networks' | 'volumes'>> &
+    Pick<NodeSpec, 'sharedVolume'>)[];
 }
 
 /**
@@ -56,6 +57,9 @@ export function useCompatibilityBackend(name: string) {
     client,
     engine: new FakeEngine(),
     stateFolder: '',
+    get applications() {
+      return workbench?.applications;
+    },
 
     /**
      * Restarts the backend on a release's recorded state folder, as after an update.

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { getExitCodeForError } from '../../electron/cli/process/exit-code.ts';
 import { labelKeys } from '../../electron/engines/labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName } from '../../electron/engines/snapshot-names.ts';
@@ -12,11 +12,13 @@ import {
   getReleasedLab,
   storedLabs,
   useCompatibilityBackend,
+  type StoredLab,
   type StoredSnapshot,
 } from './stored-lab.ts';
 
 const backend = useCompatibilityBackend('stored-labs');
 const { client, load, quorate } = backend;
+const labelledZone = ({ labels }: StoredLab['nodes'][number]) => labels['io.quorate.zone'];
 
 it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $release', async (stored) => {
   useFastClock();
@@ -33,6 +35,7 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
     nodes: nodes.map((node) => ({
       name: node.labels['io.quorate.node'],
       cut: false,
+      ...(labelledZone(node) && { zone: labelledZone(node) }),
       addresses: node.networks.map(({ name, address }) => ({ network: name, address })),
     })),
   });
@@ -54,6 +57,13 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
     { nodes: [], networks: [] },
     [],
   ]);
+});
+
+it.each(releases)('knows whether the nodes of %s have the common base', async (release) => {
+  await load(getReleasedLab('ovn-raft', release));
+  const { nodes } = await client.call('lab.inspect', { lab: releasedLabName, usage: false });
+  const isOlder = releases.indexOf(release) < releases.indexOf('68284824');
+  expect(nodes.map(({ hasOlderImage = false }) => hasOlderImage)).toEqual([isOlder, isOlder, isOlder]);
 });
 
 it.each([
@@ -112,6 +122,7 @@ it.each(snapshots)(
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 
     // The restore then waits for leaders, which fake nodes never elect.
+    const create = vi.spyOn(engine.nodes, 'create');
     const { runId } = await client.call('snapshot.restore', saved);
     await expect
       .poll(() => engine.list(releasedLabName), { timeout: 10_000 })
@@ -122,6 +133,7 @@ it.each(snapshots)(
     expect(await engine.volumes.list(releasedLabName)).toEqual(
       stored.nodes.flatMap((node) => node.volumes.map(({ name }) => name)),
     );
+    expect(create.mock.calls.map(([spec]) => spec.sharedVolume)).toEqual(stored.nodes.map((node) => node.sharedVolume));
     await backend.cancel(runId);
   },
 );
