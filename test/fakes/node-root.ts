@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 
 const programs = join(import.meta.dirname, '..', '..', 'resources', 'images', 'server', 'shell', 'usr', 'local');
@@ -50,6 +51,19 @@ export function createNodeRoot() {
     startEnabledUnits: () => {
       const child = spawn('perl', toArguments('../lib/systemctl/start-enabled', []), { env, stdio: 'ignore' });
       onTestFinished(() => void child.kill());
+    },
+    /**
+     * Writes a user's service, and starts its supervisor as runsv would. `ended` resolves with its output, and `stop`
+     * asks it to stop the service.
+     */
+    supervise: (name: string, ...lines: readonly string[]) => {
+      write(`/etc/systemd/system/${name}.service`, `${['[Service]', ...lines].join('\n')}\n`);
+      const cwd = join(root, 'run', 'systemctl', 'services', `${name}.service`);
+      mkdirSync(cwd, { recursive: true });
+      const child = spawn('perl', toArguments('../lib/systemctl/run', []), { env, cwd });
+      const stop = () => void child.kill();
+      onTestFinished(stop);
+      return { stop, ended: text(child.stdout) };
     },
     /** Starts `journalctl`, which runs until the test ends, and returns a function for its output so far. */
     startJournalctl: (...args: readonly string[]) => {

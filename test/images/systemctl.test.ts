@@ -87,6 +87,17 @@ describe('a service of runit', () => {
     expect(show('Id,ActiveState', 'cache-server')).toBe('cache.service\nactive');
   });
 
+  test("warns of an edited file of defaults that the package's unit names with a wildcard", () => {
+    // The warning comes before the start, which then fails at once instead of waiting for a runsv.
+    node.declare('web.service', '[Service]', 'X-Runit=web', 'ExecStartPre=false');
+    writeService('web');
+    node.write('/etc/service/web/supervise/ok', '');
+    node.write('/usr/lib/systemd/system/web.service', '[Service]\nEnvironmentFile=-/etc/default/web*\n');
+    utimesSync(join(node.root, '/usr/lib/systemd/system/web.service'), 1000, 1000);
+    node.write('/etc/default/web-ports', 'PORT=81\n');
+    expect(node.systemctl('start web').stderr).toContain('/etc/default/web-ports has no effect');
+  });
+
   test("hides the package's unit of the same name", () => {
     writeService('etcd');
     node.write('/usr/lib/systemd/system/etcd.service', '[Service]\nExecStart=/usr/bin/etcd\n');
@@ -218,6 +229,29 @@ describe('a daemon of the image', () => {
     );
   });
 
+  test('reads the files that a wildcard names in their order, and needs one unless they are optional', () => {
+    node.write('defaults/b.conf', 'LAST=b\n');
+    node.write('defaults/a.conf', 'FIRST=a\nLAST=a\n');
+    node.write('defaults/c.conf.old', 'LAST=c\n');
+    const task = ['[Service]', 'Type=oneshot', 'ExecStart=echo $FIRST $LAST'];
+    const files = `${node.root}/defaults`;
+    node.declare('some.service', ...task, `EnvironmentFile=${files}/*.conf`, `EnvironmentFile=-${files}/*.absent`);
+    node.declare('none.service', ...task, `EnvironmentFile=${files}/*.absent`);
+    expect(node.systemctl('start some')).toMatchObject(succeeds);
+    expect(node.journalctl('-t', 'echo', '-o', 'cat').stdout).toBe('a b\n');
+    expect(node.systemctl('start none').code).toBe(1);
+    expect(node.journalctl('-u', 'none').stdout).toContain('/defaults/*.absent: No such file or directory');
+  });
+
+  test('tells its stop commands the result so far', () => {
+    const note = (key: string, exitCode: number) =>
+      `${key}=/bin/sh -c 'echo ${key} $SERVICE_RESULT >>${node.root}/results; exit ${exitCode}'`;
+    declareDaemon('db', note('ExecStop', 1), note('ExecStopPost', 0));
+    declareDaemon('broken', `ExecStartPre=/bin/sh -c 'kill $$$$'`, note('ExecStopPost', 0));
+    for (const line of ['start db', 'stop db', 'start broken']) node.systemctl(line);
+    expect(read('results')).toBe('ExecStop success\nExecStopPost exit-code\nExecStopPost signal\n');
+  });
+
   test('stops without the lines that were refused', () => {
     declareDaemon('db');
     node.write('/var/lib/db/rows', 'kept');
@@ -317,6 +351,8 @@ describe('a unit that a user brings', () => {
     ['Type=dbus', 'Type=dbus is not valid, or not supported'],
     ['TimeoutStopSec=soon', 'TimeoutStopSec=soon is not valid'],
     ['ExecStartPre=/bin/echo "open', 'is not valid'],
+    ['SuccessExitStatus=75 EX_TEMPFAIL', 'SuccessExitStatus=75 EX_TEMPFAIL is not valid'],
+    ['RestartForceExitStatus=256', 'RestartForceExitStatus=256 is not valid'],
     ['ExecStart=/bin/true', 'more than one ExecStart='],
     ['ExecStart=', 'has no ExecStart='],
     ['User=%Z', 'The specifier %Z is not supported'],

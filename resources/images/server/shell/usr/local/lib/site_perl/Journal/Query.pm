@@ -5,7 +5,7 @@ use v5.14;
 use warnings;
 use Journal::Source;
 use Systemctl::Events;
-use Systemctl::Files qw(rooted list_folder);
+use Systemctl::Files qw(rooted list_folder expand_path);
 use Systemctl::Options;
 use Systemctl::Units;
 
@@ -42,13 +42,6 @@ sub add_sources {
   my @added = map { Journal::Source->new(%$_) } grep { !$self->{by_path}{ $_->{path} }++ } { path => $Systemctl::Events::path }, @wanted;
   push @{ $self->{sources} }, @added;
   return @added;
-}
-
-sub expand_path {
-  my ($path) = @_;
-  return $path if !Systemctl::Options::is_pattern($path);
-  require File::Glob;
-  return File::Glob::bsd_glob($path, 0);
 }
 
 sub name_program {

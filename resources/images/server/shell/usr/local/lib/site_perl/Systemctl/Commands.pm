@@ -7,8 +7,9 @@ use warnings;
 use Systemctl::Clock qw(wait_until);
 use Systemctl::Context;
 use Systemctl::Events qw(log_about);
+use Systemctl::ExitStatus qw(describe_exit name_failure);
 use Systemctl::Kernel;
-use Systemctl::Processes qw(reap describe_exit);
+use Systemctl::Processes qw(reap);
 use Systemctl::Syntax qw(split_words);
 
 # Set by the supervisor, whose own output is the unit's log.
@@ -77,6 +78,7 @@ sub spawn {
 #   variables  more variables, such as MAINPID
 #   check      a function that is called while a command runs, and may fail the job
 #   accepts    a function that says whether a wait status other than 0 is a success
+#   on_exit    a function that gets the wait status of each command, even of one that had to be killed
 sub run {
   my ($unit, $key, %options) = @_;
   for my $command (list($unit, $key)) {
@@ -84,7 +86,7 @@ sub run {
     next if $status == 0 || $command->{prefixes} =~ /-/ || $options{accepts} && $options{accepts}->($status);
     my $role = $key eq 'ExecStart' && $unit->type eq 'oneshot' ? 'Main' : 'Control';
     log_about($unit, "$role process exited, " . describe_exit($status), 5) if $key ne 'ExecCondition';
-    die { result => $status & 127 ? 'signal' : 'exit-code', exit => $status, command => "$key=@{ $command->{words} }" };
+    die { result => name_failure($status), exit => $status, command => "$key=@{ $command->{words} }" };
   }
 }
 
@@ -104,6 +106,7 @@ sub run_one {
     kill KILL => -$pid;
     wait_until(5, sub { defined reap($pid) });
   }
+  $options{on_exit}->(reap($pid)) if $options{on_exit};
   if ($output) {
     seek $output, 0, 0;
     read $output, my $text, 65536;
@@ -124,10 +127,23 @@ sub meets_condition {
   return 0;
 }
 
+# Returns the variables of ExecStop= and ExecStopPost=, as in systemd.exec(5). It takes what is known of the service:
+#
+#   pid      the main process, while it runs
+#   status   its wait status, once it has ended
+#   results  the results of the steps so far, with undef or `success` for one that has succeeded. The first failure counts
+sub build_stop_variables {
+  my (%service) = @_;
+  my ($failure) = grep { defined && $_ ne 'success' } @{ $service{results} // [] };
+  my %variables = (SERVICE_RESULT => $failure // 'success', $service{pid} ? (MAINPID => $service{pid}) : ());
+  @variables{qw(EXIT_CODE EXIT_STATUS)} = Systemctl::ExitStatus::decode($service{status}) if defined $service{status};
+  return \%variables;
+}
+
 # Runs the commands of a stop, which goes on if they fail. Returns the result of their failure, or undef.
 sub run_for_stop {
-  my ($unit, $key, %variables) = @_;
-  return undef if eval { run($unit, $key, variables => \%variables); 1 };
+  my ($unit, $key, %service) = @_;
+  return undef if eval { run($unit, $key, variables => build_stop_variables(%service)); 1 };
   return ref $@ ? $@->{result} : die $@;
 }
 

@@ -3,7 +3,7 @@ package Systemctl::Context;
 
 use v5.14;
 use warnings;
-use Systemctl::Files qw(rooted read_file make_folder);
+use Systemctl::Files qw(rooted read_file expand_path make_folder);
 use Systemctl::Kernel;
 use Systemctl::Syntax qw(split_words parse_environment_file);
 
@@ -35,9 +35,13 @@ sub build_environment {
   }
   /\A(\w+)=(.*)\z/s and $variables{$1} = $2 for map { split_words($_) } $unit->all('Environment');
   for ($unit->all('EnvironmentFile')) {
-    my ($is_optional, $path) = /\A(-?)(.*)/s;
-    my $text = read_file($path) // ($is_optional ? next : die "Failed to load environment file $path: $!\n");
-    %variables = (%variables, parse_environment_file($text));
+    my ($is_optional, $pattern) = /\A(-?)(.*)/s;
+    my @paths = expand_path($pattern);
+    # A pattern without a match fails like a missing file.
+    for my $path (@paths ? @paths : $pattern) {
+      my $text = read_file($path) // ($is_optional ? next : die "Failed to load environment file $path: $!\n");
+      %variables = (%variables, parse_environment_file($text));
+    }
   }
   delete @variables{ $unit->words('UnsetEnvironment') };
   return \%variables;

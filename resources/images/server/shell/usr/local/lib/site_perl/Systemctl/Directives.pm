@@ -4,6 +4,7 @@ package Systemctl::Directives;
 use v5.14;
 use warnings;
 use Systemctl::Clock qw(parse_timespan);
+use Systemctl::ExitStatus;
 use Systemctl::Kernel;
 use Systemctl::Syntax qw(is_true is_unit_name split_words);
 
@@ -59,6 +60,7 @@ my @value_checks = (
   [ any_of('(?:Runtime|State|Cache|Logs|Configuration)Directory'), qr{\A(?!.*(?:\.\.|:))(?:\s*\w\S*)+\z} ],
   [ any_of('\w+Sec', 'StartLimitInterval'), sub { defined parse_timespan($_[0]) } ],
   [ any_of('\w+Signal'),                    sub { defined Systemctl::Kernel::parse_signal($_[0]) } ],
+  [ any_of('\w+ExitStatus'),                sub { !grep { !defined Systemctl::ExitStatus::parse($_) } split ' ', $_[0] } ],
   [ any_of('Exec\w+', 'Environment'),       sub { scalar eval { my @words = split_words($_[0]) } } ],
 );
 

@@ -4,8 +4,9 @@ package Systemctl::Files;
 use v5.14;
 use warnings;
 use Exporter 'import';
+use Systemctl::Options;
 
-our @EXPORT_OK = qw(rooted was_denied read_host_name read_file write_file remove_file list_folder make_folder);
+our @EXPORT_OK = qw(rooted was_denied read_host_name read_file write_file remove_file list_folder expand_path make_folder);
 
 # Returns a path of the node. Tests put a folder of their own in the place of `/`.
 sub rooted { ($ENV{SYSTEMCTL_ROOT} // '') . $_[0] }
@@ -47,6 +48,14 @@ sub list_folder {
   opendir my $folder, $_[0] or return;
   my @names = sort grep { !/\A\./ } readdir $folder;
   return @names;
+}
+
+# Returns the sorted paths that match the wildcards of glob(7). A path without any is returned even if there is no such file.
+sub expand_path {
+  my ($path) = @_;
+  return $path if !Systemctl::Options::is_pattern($path);
+  require File::Glob;
+  return File::Glob::bsd_glob($path, 0);
 }
 
 # Creates a folder and its parents, readable for all whatever the caller's umask is.

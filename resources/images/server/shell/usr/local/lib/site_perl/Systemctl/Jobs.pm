@@ -6,11 +6,13 @@ use warnings;
 use Systemctl::Background;
 use Systemctl::Events qw(log_job log_about);
 use Systemctl::Files qw(rooted);
+use Systemctl::Kernel;
 use Systemctl::Units;
 
 my %explanations = (
   'exit-code' => 'the control process exited with error code',
   signal      => 'a fatal signal was delivered to the control process',
+  'core-dump' => 'a fatal signal was delivered causing the control process to dump core',
   timeout     => 'a timeout was exceeded',
   protocol    => 'the service did not take the steps required by its unit configuration',
   resources   => 'of unavailable resources or another system error',

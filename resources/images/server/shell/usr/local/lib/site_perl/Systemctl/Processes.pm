@@ -6,9 +6,8 @@ use warnings;
 use Exporter 'import';
 use Systemctl::Clock qw(now uptime wait_until);
 use Systemctl::Files qw(read_file list_folder);
-use Systemctl::Kernel;
 
-our @EXPORT_OK = qw(find_process is_alive list_processes list_trees read_command_line start_time reap describe_exit);
+our @EXPORT_OK = qw(find_process is_alive list_processes list_trees read_command_line start_time reap);
 
 # Returns { pid, name, parent, threads, ticks } from proc_pid_stat(5), or undef if the process has ended.
 sub find_process {
@@ -78,19 +77,6 @@ sub reap {
 
 # Forgets the wait status of an earlier child with this number.
 sub forget_exit { delete $exit_statuses{ $_[0] } }
-
-my %exit_names = (
-  0 => 'SUCCESS', 1 => 'FAILURE', 2 => 'INVALIDARGUMENT', 3 => 'NOTIMPLEMENTED', 4 => 'NOPERMISSION', 5 => 'NOTINSTALLED',
-  6 => 'NOTCONFIGURED', 7 => 'NOTRUNNING', 200 => 'CHDIR', 201 => 'NICE', 203 => 'EXEC', 205 => 'LIMITS', 209 => 'STDOUT',
-  216 => 'GROUP', 217 => 'USER',
-);
-
-# Describes a wait status as `code=exited, status=1/FAILURE`.
-sub describe_exit {
-  my ($signal, $code) = ($_[0] & 127, $_[0] >> 8);
-  return "code=killed, status=$signal/" . Systemctl::Kernel::name_signal($signal) if $signal;
-  return "code=exited, status=$code/" . ($exit_names{$code} // 'n/a');
-}
 
 # Sends a signal to those of the processes that still live.
 sub send_signal {

@@ -4,24 +4,23 @@ package Systemctl::RestartPolicy;
 use v5.14;
 use warnings;
 use Systemctl::Clock qw(uptime parse_timespan);
-use Systemctl::Kernel;
+use Systemctl::ExitStatus qw(name_failure);
 
 # Whether a directive such as SuccessExitStatus= lists this wait status.
 sub is_listed {
   my ($unit, $key, $status) = @_;
-  return 0 if !defined $status;
-  my $signal = $status & 127;
-  return scalar grep { /\A\d+\z/ ? !$signal && $_ == $status >> 8 : $signal == (Systemctl::Kernel::parse_signal($_) // -1) } $unit->words($key);
+  return defined $status && Systemctl::ExitStatus::matches($status, $unit->words($key));
 }
 
-# Returns `success`, `exit-code` or `signal` for the wait status of a daemon, which may end by HUP, INT, PIPE or TERM.
+# Returns the result for the wait status of a daemon, which may end by HUP, INT, PIPE or TERM.
 sub judge_exit {
   my ($unit, $status) = @_;
   my $signal = $status & 127;
   return 'success' if $status == 0 || is_listed($unit, 'SuccessExitStatus', $status) || grep { $signal == $_ } 1, 2, 13, 15;
-  return $signal ? 'signal' : 'exit-code';
+  return name_failure($status);
 }
 
+# Takes the result, and the wait status of the main process or undef.
 sub wants_restart {
   my ($unit, $result, $status) = @_;
   return 0 if is_listed($unit, 'RestartPreventExitStatus', $status);
@@ -31,7 +30,7 @@ sub wants_restart {
     'on-success'  => $result eq 'success',
     'on-failure'  => $result ne 'success',
     'on-abnormal' => $result ne 'success' && $result ne 'exit-code',
-    'on-abort'    => $result eq 'signal',
+    'on-abort'    => $result eq 'signal' || $result eq 'core-dump',
   );
   return $restarts{ $unit->get('Restart') // 'no' };
 }

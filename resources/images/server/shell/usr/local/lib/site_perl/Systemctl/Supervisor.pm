@@ -8,16 +8,18 @@ use Systemctl::Clock qw(now wait_until);
 use Systemctl::Commands;
 use Systemctl::Context;
 use Systemctl::Events qw(log_job log_about);
+use Systemctl::ExitStatus qw(describe_exit);
 use Systemctl::Files qw(read_file remove_file);
 use Systemctl::Kernel;
 use Systemctl::Notifications;
-use Systemctl::Processes qw(find_process is_alive list_trees reap describe_exit);
+use Systemctl::Processes qw(find_process is_alive list_trees reap);
 use Systemctl::RestartPolicy;
 use Systemctl::State;
 use Systemctl::Termination;
 use Systemctl::Tmpfiles;
 
-my ($unit, $notifications, $main, $is_ready, $must_stop, %record);
+# The record's `exit` can be that of a control process, whereas $main_status is only ever the wait status of the main one.
+my ($unit, $notifications, $main, $main_status, $is_ready, $must_stop, %record);
 
 sub run {
   ($unit) = @_;
@@ -33,7 +35,7 @@ sub run {
   Systemctl::RestartPolicy::admit_start($unit, \@starts);
   while (1) {
     ($result, my $may_restart) = run_once();
-    last if $must_stop || !$may_restart || !Systemctl::RestartPolicy::wants_restart($unit, $result, $record{exit});
+    last if $must_stop || !$may_restart || !Systemctl::RestartPolicy::wants_restart($unit, $result, $main_status);
     enter(activating => 'auto-restart', outcome => $record{outcome} // $record{pending_outcome});
     if (wait_until(Systemctl::RestartPolicy::pause_seconds($unit), sub { $must_stop })) { $result = 'success'; last }
     log_about($unit, 'Scheduled restart job, restart counter is at ' . ++$record{restarts} . '.', 6);
@@ -62,7 +64,7 @@ sub save {
 
 # Starts the service, waits for its end, and cleans up. Returns the result, and whether Restart= applies.
 sub run_once {
-  ($main, $is_ready) = ();
+  ($main, $main_status, $is_ready) = ();
   delete @record{qw(exit command text result)};
   enter(activating => 'start');
   log_job($unit, 'Starting') if $unit->type !~ /\A(?:simple|idle)\z/ || $unit->words(qw(ExecCondition ExecStartPre ExecStartPost));
@@ -73,8 +75,10 @@ sub run_once {
     log_job($unit, $unit->type eq 'oneshot' ? 'Finished' : 'Started');
     $result = watch();
   }
-  my $stop_result = deactivate($has_started && $result eq 'success');
-  $result = $stop_result // 'success' if $result eq 'success' || $result eq 'canceled';
+  $result = 'success' if $result eq 'canceled';
+  my $is_skipped  = defined $has_started && !$has_started;
+  my $stop_result = deactivate($has_started, $is_skipped ? 'exec-condition' : $result);
+  $result = $stop_result // 'success' if $result eq 'success';
   $record{result} = $result;
   log_about($unit, $result eq 'success' ? ('Deactivated successfully.', 6) : "Failed with result '$result'.");
   log_job($unit, 'Failed to start') if !defined $has_started && !$must_stop;
@@ -89,7 +93,6 @@ sub note_failure {
 }
 
 sub list_own_processes { grep { $_->{pid} != $$ } list_trees($$) }
-sub variables          { return { $main ? (MAINPID => $main->{pid}) : () } }
 
 sub check_canceled {
   die { result => 'canceled' } if $must_stop;
@@ -107,18 +110,21 @@ sub receive {
 # Returns whether the service has started, or false if ExecCondition= has skipped it.
 sub activate {
   my %options = (check => \&check_canceled);
+  my %lenient = (%options, accepts => sub { Systemctl::RestartPolicy::is_listed($unit, 'SuccessExitStatus', $_[0]) });
   my $type    = $unit->type;
   log_about($unit, $_) for Systemctl::Tmpfiles::create_run_folders();
   Systemctl::Context::create_folders($unit);
-  Systemctl::Commands::meets_condition($unit, %options) or return 0;
+  Systemctl::Commands::meets_condition($unit, %lenient) or return 0;
   Systemctl::Commands::run($unit, 'ExecStartPre', %options);
-  if ($type eq 'oneshot' || $type eq 'forking') {
-    Systemctl::Commands::run($unit, 'ExecStart', %options, accepts => sub { Systemctl::RestartPolicy::is_listed($unit, 'SuccessExitStatus', $_[0]) });
-    find_forked_main() if $type eq 'forking';
+  if ($type eq 'oneshot') {
+    Systemctl::Commands::run($unit, 'ExecStart', %lenient, on_exit => sub { ($main_status) = @_ });
+  } elsif ($type eq 'forking') {
+    Systemctl::Commands::run($unit, 'ExecStart', %lenient);
+    find_forked_main();
   } else {
     start_main($type);
   }
-  Systemctl::Commands::run($unit, 'ExecStartPost', %options, variables => variables());
+  Systemctl::Commands::run($unit, 'ExecStartPost', %options, variables => { $main ? (MAINPID => $main->{pid}) : () });
   return 1;
 }
 
@@ -191,23 +197,25 @@ sub judge_main {
   my $pid = $main->{pid};
   undef $main;
   wait_until(0.2, sub { defined reap($pid) }) or return 'success';
-  $record{exit} = reap($pid);
+  $record{exit} = $main_status = reap($pid);
   my ($command) = Systemctl::Commands::list($unit, 'ExecStart');
   my $result = $command->{prefixes} =~ /-/ ? 'success' : Systemctl::RestartPolicy::judge_exit($unit, $record{exit});
   log_about($unit, 'Main process exited, ' . describe_exit($record{exit}), 5) if $result ne 'success';
   return $result;
 }
 
-# Ends all that is left of the service, and returns the result of the first step that has failed, or undef.
+# Takes the result so far, and ends all that is left of the service. Returns the result of the first step that has failed, or undef.
 sub deactivate {
-  my ($runs_stop_commands) = @_;
+  my ($has_started, $result) = @_;
   log_job($unit, 'Stopping') if $must_stop && $record{active} eq 'active';
   enter(deactivating => 'stop');
-  my @results = $runs_stop_commands ? Systemctl::Commands::run_for_stop($unit, 'ExecStop', %{ variables() }) : ();
+  my @results;
+  push @results, Systemctl::Commands::run_for_stop($unit, 'ExecStop', pid => $main && $main->{pid}, status => $main_status)
+    if $has_started && $result eq 'success';
   push @results, Systemctl::Termination::terminate($unit, $main, list_own_processes());
   push @results, grep { $_ ne 'success' } judge_main() if $main && !is_alive($main);
   undef $main;
-  push @results, Systemctl::Commands::run_for_stop($unit, 'ExecStopPost');
+  push @results, Systemctl::Commands::run_for_stop($unit, 'ExecStopPost', status => $main_status, results => [ $result, @results ]);
   remove_file($unit->pid_file) if $unit->pid_file && -w($unit->pid_file =~ s{[^/]*\z}{}r);
   Systemctl::Context::remove_runtime_folders($unit);
   return scalar((grep { defined } @results)[0]);

@@ -60,7 +60,7 @@ sub start {
   if (!defined $has_run) {
     my $failure = $@;
     die $failure if !ref $failure;
-    end_processes($unit, find_main($unit));
+    end_processes($unit, $failure->{result}, find_main($unit));
     record($unit, %$failure);
     die $failure;
   }
@@ -80,17 +80,19 @@ sub stop {
   Systemctl::Background::detach();
   my $main      = find_main($unit);
   my @processes = $main ? list_trees($main->{pid}) : ();
-  my ($result) = grep { defined } Systemctl::Commands::run_for_stop($unit, 'ExecStop', %{ name_main($main) }), end_processes($unit, $main, @processes);
-  record($unit, result => $result);
+  my $result    = Systemctl::Commands::run_for_stop($unit, 'ExecStop', pid => $main && $main->{pid});
+  record($unit, result => end_processes($unit, $result, $main, @processes));
   log_job($unit, 'Stopped');
 }
 
+# Takes the result of a step that has failed so far or undef, and returns that of the first one that has failed or undef.
 sub end_processes {
-  my ($unit, $main, @processes) = @_;
+  my ($unit, $result, $main, @processes) = @_;
   require Systemctl::Termination;
-  my @results = (Systemctl::Termination::terminate($unit, $main, @processes), Systemctl::Commands::run_for_stop($unit, 'ExecStopPost'));
+  my @results = ($result, Systemctl::Termination::terminate($unit, $main, @processes));
+  push @results, Systemctl::Commands::run_for_stop($unit, 'ExecStopPost', results => [@results]);
   Systemctl::Context::remove_runtime_folders($unit);
-  return @results;
+  return scalar((grep { defined } @results)[0]);
 }
 
 sub name_main { $_[0] ? { MAINPID => $_[0]{pid} } : {} }

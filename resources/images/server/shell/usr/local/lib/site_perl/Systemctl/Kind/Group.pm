@@ -43,7 +43,7 @@ sub stop {
     require Systemctl::Commands;
     log_job($unit, 'Stopping');
     Systemctl::Background::detach();
-    Systemctl::Commands::run($unit, 'ExecStop');
+    Systemctl::Commands::run($unit, 'ExecStop', variables => Systemctl::Commands::build_stop_variables());
   } elsif (list_members($unit)) {
     return;
   }

@@ -102,7 +102,7 @@ sub stop {
   if ($state->{pid} && $unit->all('ExecStop')) {
     # `once` keeps runsv from restarting the process that the command ends.
     Systemctl::Runsv::send_command($_, 'o') for grep { read_status($_)->{is_running} } @folders;
-    push @results, run_for_stop($unit, 'ExecStop', MAINPID => $state->{pid});
+    push @results, run_for_stop($unit, 'ExecStop', pid => $state->{pid});
   }
   push @results, map { stop_folder($unit, $_) } @folders;
   if (@processes) {
@@ -110,7 +110,7 @@ sub stop {
     push @results, Systemctl::Termination::terminate($unit, undef, @processes);
   }
   return if !$is_up;
-  my ($result) = grep { defined } @results, run_for_stop($unit, 'ExecStopPost');
+  my ($result) = grep { defined } @results, run_for_stop($unit, 'ExecStopPost', results => \@results);
   record_failure($unit, $result) if $result;
   log_job($unit, $unit->suffix eq 'socket' ? 'Closed' : 'Stopped');
 }

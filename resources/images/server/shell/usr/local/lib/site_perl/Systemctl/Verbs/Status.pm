@@ -7,8 +7,9 @@ use Journal::Output;
 use Journal::Query;
 use Systemctl::Clock qw(format_timestamp format_age);
 use Systemctl::Display qw(paint mark_of load_state);
+use Systemctl::ExitStatus qw(describe_exit);
 use Systemctl::Jobs;
-use Systemctl::Processes qw(find_process list_trees read_command_line describe_exit);
+use Systemctl::Processes qw(find_process list_trees read_command_line);
 use Systemctl::Units;
 
 sub status {
