@@ -221,6 +221,28 @@ describe('demote, repoint and mend', () => {
     expect(asked('demote', 'node-2', 'node-1').fix).toBe('Change its source instead.');
   });
 
+  it.for([
+    ['runs', 'active'],
+    ['is stopped', 'stopped'],
+  ] as const)('keep northd on the active Southbound, which %s, if a backup becomes the source', ([, condition]) => {
+    const lab = buildActiveBackupLab(
+      activeBackup(['active', 'backup', 'backup']),
+      activeBackup(['backup', condition, 'backup'], 2),
+    );
+    const lines = typed(plan('repoint', lab, 'node-1', { source: 'node-3' }));
+    const savedOptions = lines.find((line) => line.startsWith('node-1: tee'));
+    expect(savedOptions).toContain('--db-sb-sync-from-addr=172.28.31.13');
+    expect(savedOptions).toContain('--ovn-northd-nb-db=tcp:172.28.31.11:6641 --ovn-northd-sb-db=tcp:172.28.31.12:6642');
+  });
+
+  it.for([
+    ['one other node is', ['active', 'active', 'backup']],
+    ['two other nodes are', ['active', 'active', 'backup', 'active']],
+  ] as const)("move northd to the active server behind a demotion's source, if %s active", ([, conditions]) => {
+    const lines = typed(plan('demote', buildLabFromSyncConditions(conditions, 2), 'node-1', { source: 'node-3' }));
+    expect(lines.at(-1)).toMatch(/^node-2: .*nb-db=tcp:172.28.31.12:6641 .*sb-db=tcp:172.28.31.12:6642 .*start_northd/);
+  });
+
   it('stop the northd that an old active node is about to start', () => {
     const split = buildActiveBackupLab(activeBackup(['active', 'active', 'backup']), undefined, 'node-2');
     for (const steps of [plan('mend', split, 'node-2'), plan('demote', split, 'node-1', { source: 'node-2' })]) {

@@ -199,11 +199,24 @@ export function predictActiveNodes(
   promotedDatabases: readonly OvnDatabase[],
   promotedNode: ActiveBackupNode,
 ): { readonly nb: ActiveBackupNode; readonly sb: ActiveBackupNode } | null {
-  const findActiveNode = (database: OvnDatabase) => {
-    if (promotedDatabases.includes(database)) return promotedNode;
+  return locateActiveNodes(request, view, (database) =>
+    promotedDatabases.includes(database) ? promotedNode : undefined,
+  );
+}
+
+/**
+ * Returns the active node of each database: the one that `findNewActiveNode` names, or else the present one. Returns
+ * null if a database has no active node, or more than one.
+ */
+export function locateActiveNodes(
+  request: Pick<ActionRequest, 'subnets' | 'view'>,
+  view: LabView,
+  findNewActiveNode: (database: OvnDatabase) => ActiveBackupNode | undefined,
+): { readonly nb: ActiveBackupNode; readonly sb: ActiveBackupNode } | null {
+  const findPresentNode = (database: OvnDatabase) => {
     const [node, secondActiveNode] = listActiveNodes(view, database);
     return node === undefined || secondActiveNode !== undefined ? null : getNodeWithAddresses(request, node);
   };
-  const [nb, sb] = activeBackupDatabases.map(findActiveNode);
+  const [nb, sb] = activeBackupDatabases.map((database) => findNewActiveNode(database) ?? findPresentNode(database));
   return nb && sb ? { nb, sb } : null;
 }

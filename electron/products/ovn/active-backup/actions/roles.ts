@@ -25,7 +25,7 @@ import {
   planNorthdMove,
   buildFollowCommands,
   getCurrentSources,
-  predictActiveNodes,
+  locateActiveNodes,
   stopNorthdStep,
 } from './change.ts';
 import { compareRowsStep, holdWritesStep, saveRowsStep } from './keep-rows.ts';
@@ -105,9 +105,13 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
-  // northd must run on the node of the active Northbound, and connects to both active servers. The prediction counts
-  // the source as active for the changed databases. It is null if another database has no active node, or several.
-  const activeNodesAfterChange = predictActiveNodes(request, view, changedDatabases, source);
+  // northd must run on the node of the active Northbound, and connects to both active servers. These are null if a
+  // database that does not change has no active node, or several.
+  const activeNodesAfterChange = locateActiveNodes(request, view, (database) =>
+    changedDatabases.includes(database)
+      ? getNodeWithAddresses(request, findActiveNodeBehind(view, database, source.node, node))
+      : undefined,
+  );
   // If the node's Northbound is demoted, northd moves to the source.
   const givesUpNorthd = isDemotion && changedDatabases.some(({ id }) => id === 'nb');
   const northdMove =
@@ -245,6 +249,28 @@ function assertOtherActiveServer(
   );
 }
 
+/** Lists a node, the source of its server, the source of that one, and so on. */
+function listUpstreamNodes(view: LabView, database: OvnDatabase, firstNode: string): readonly string[] {
+  const upstreamNodes = new Set([firstNode]);
+  // The loop also visits the nodes that it adds, so it follows the chain of sources to its end.
+  for (const upstreamNode of upstreamNodes) {
+    const nextSource = findReplica(findOvnDatabaseView(view, database), upstreamNode)?.sync?.node ?? null;
+    if (nextSource !== null) upstreamNodes.add(nextSource);
+  }
+  return [...upstreamNodes];
+}
+
+/**
+ * Returns the node that takes the writes once `node` replicates from `source`, which may be a backup itself. That is
+ * the only other active node. With none or several, it is the one from which the source gets its rows.
+ */
+function findActiveNodeBehind(view: LabView, database: OvnDatabase, source: string, node: string): string {
+  const otherActiveNodes = listActiveNodes(view, database).filter((name) => name !== node);
+  return (
+    (otherActiveNodes.length === 1 ? otherActiveNodes : listUpstreamNodes(view, database, source)).at(-1) ?? source
+  );
+}
+
 /**
  * Refuses a source that replicates from this node, directly or indirectly: each would empty the other.
  * @throws LabError 'input/invalid' with field `settings.source`
@@ -256,13 +282,7 @@ function assertNoReplicationCycle(
   source: string,
 ): void {
   for (const database of changedDatabases) {
-    const upstreamNodes = new Set([source]);
-    // The loop also visits the nodes that it adds, so it follows the chain of sources to its end.
-    for (const upstreamNode of upstreamNodes) {
-      const nextSource = findReplica(findOvnDatabaseView(view, database), upstreamNode)?.sync?.node ?? null;
-      if (nextSource !== null) upstreamNodes.add(nextSource);
-    }
-    if (!upstreamNodes.has(node)) continue;
+    if (!listUpstreamNodes(view, database, source).includes(node)) continue;
     throw new LabError(
       'input/invalid',
       `${database.short} on ${source} replicates from ${node}, so both would lose all rows.`,
