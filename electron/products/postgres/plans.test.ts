@@ -15,7 +15,9 @@ import {
   buildSamplePlanInput,
   sampleFoundNode,
   listPlannedNodeCommands,
+  describeResultOf,
 } from '../../../test/fakes/products/plans.ts';
+import { partitionFaults, withLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { postgres } from './postgres.ts';
 import { streamingReplication } from './traits.ts';
 
@@ -36,10 +38,19 @@ function lab(...all: readonly PostgresServerFacts[]) {
   });
 }
 
-function plan(id: string, present: ReturnType<typeof lab>, on: string | null, settings: Record<string, Setting> = {}) {
+function planSteps(
+  id: string,
+  present: ReturnType<typeof lab>,
+  on: string | null,
+  settings: Record<string, Setting> = {},
+) {
   const action = postgres.actions.find(({ info }) => info.id === id) ?? expect.fail(`no action ${id}`);
   const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
-  return listPlannedNodeCommands(action.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
+  return action.plan({ ...present, node: on, settings: { ...defaults, ...settings } });
+}
+
+function plan(...request: Parameters<typeof planSteps>) {
+  return listPlannedNodeCommands(planSteps(...request))
     .map((line) => line.replace('runuser -u postgres -- ', '').replace('/usr/lib/postgresql/17/bin/', ''))
     .map((line) => line.split(' ').slice(0, 3).join(' '));
 }
@@ -87,6 +98,26 @@ describe('promote', () => {
       'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
       'node-1: systemctl start',
     ]);
+  });
+
+  it.for([
+    [[1, 2], false, 'node-1 still accepts writes'],
+    [[1, 2, 3], false, 'node-1 and node-3 still accept writes'],
+    [[1, 2], true, 'node-1 is beyond the cut and still a primary, which is split brain: what it acknowledges'],
+    [
+      [1, 2, 3],
+      true,
+      'node-1 and node-3 are beyond the cut and still primaries, which is split brain: what they acknowledge ',
+    ],
+  ] as const)('reports a split between the nodes %j, with a cut: %s', ([primaries, isCut, text]) => {
+    const view = three.view ?? expect.fail('no view');
+    const steps = planSteps(
+      'promote',
+      { ...three, view: isCut ? withLinkFaults(view, partitionFaults([2], [1, 3])) : view },
+      'node-2',
+    );
+    const after = lab(...primaries.map((number) => postgresPrimaryFacts(`node-${number}`, [])));
+    expect(describeResultOf(steps, after.view ?? expect.fail('no view'))).toContain(text);
   });
 
   it('kills a primary that hangs, but not a standby that does', () => {

@@ -92,3 +92,9 @@ export const listPlannedNodeCommands = (steps: readonly Step[]) =>
 export const sampleNodeNames = ['node-1', 'node-2', 'node-3'];
 /** An engine listing in which all three nodes are running. */
 export const runningSampleListing = sampleListing(...sampleNodeNames.map((name) => sampleFoundNode(name, 'running')));
+
+/** Returns what the last step of a plan reports once the lab has this view. */
+export function describeResultOf(steps: readonly Step[], view: LabView): string | undefined {
+  const step = steps.at(-1);
+  return step?.kind === 'wait' ? step.describeResult?.(view) : undefined;
+}

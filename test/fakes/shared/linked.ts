@@ -68,3 +68,9 @@ export function buildViewWithLinkFaults(
   const marked = { ...baseView, databases: databases.map((one) => withLinkFaultEffects(one, known)) };
   return { ...marked, warnings: withLinkWarnings(marked, known) };
 }
+
+/** Gives a view the nodes and the network of a lab with these link faults, and leaves its databases as they are. */
+export function withLinkFaults(view: LabView, links: readonly LinkState[]): LabView {
+  const { nodes, networks } = buildViewWithLinkFaults(view.databases, links);
+  return { ...view, nodes, networks };
+}

@@ -13,6 +13,8 @@ import {
   subnets,
   type SampleActiveBackupLab,
 } from '../../../../test/fakes/products/active-backup-lab.ts';
+import { describeResultOf } from '../../../../test/fakes/products/plans.ts';
+import { partitionFaults, withLinkFaults } from '../../../../test/fakes/shared/linked.ts';
 import { ovnActiveBackup } from './ovn-active-backup.ts';
 import { syncStatusAction } from './actions/servers.ts';
 import { labelKeys } from '../../../engines/labels.ts';
@@ -184,6 +186,27 @@ describe('promote', () => {
     expect(refusal(() => plan('promote', buildActiveBackupLab({ ...base, replicas }), 'node-2')).message).toContain(
       'is disconnected',
     );
+  });
+
+  it.for([
+    ['both', 'OVN NB and OVN SB are split'],
+    ['sb', 'OVN SB is split'],
+  ] as const)('of %s reports that %s', ([database, text]) => {
+    const lab = buildLabFromSyncConditions(['active', 'backup']);
+    const steps = plan('promote', lab, 'node-2', { database, others: false });
+    expect(describeResultOf(steps, buildLabFromSyncConditions(['active', 'active']).view)).toContain(text);
+  });
+
+  it.for([
+    [['active', 'backup'], 'node-1 is beyond the cut and still active, which is split brain: what it acknowledges'],
+    [
+      ['active', 'backup', 'active'],
+      'node-1 and node-3 are beyond the cut and still active, which is split brain: what they acknowledge ',
+    ],
+  ] as const)('across a cut names the other active nodes of %j', ([conditions, text]) => {
+    const { resources, view } = buildLabFromSyncConditions(conditions);
+    const lab = { resources, view: withLinkFaults(view, partitionFaults([2], [1, 3])) };
+    expect(describeResultOf(plan('promote', lab, 'node-2'), lab.view)).toContain(text);
   });
 
   it('can promote a single database', () => {

@@ -309,11 +309,12 @@ function describePromotionResult({ name, databases }: LabView, node: string, par
   const timeline = database === undefined ? null : (findReplica(database, node)?.term ?? null);
   const summary = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
   const otherPrimaries = database === undefined ? [] : getQuorum(database).leaders.filter((one) => one !== node);
-  const splitBrainNote = `${formatList(otherPrimaries)} is beyond the cut and still a primary, which is split brain: what it acknowledges never reaches ${node}.`;
+  const agree = (one: string, many: string) => plural(otherPrimaries.length, one, many);
+  const splitBrainNote = `${formatList(otherPrimaries)} ${agree('is', 'are')} beyond the cut and still ${agree('a primary', 'primaries')}, which is split brain: what ${agree('it acknowledges', 'they acknowledge')} never reaches ${node}.`;
   if (otherPrimaries.some((one) => partitioned.includes(one)))
-    return `${summary} ${splitBrainNote} After ${quoteRemedy(name, { do: 'heal' })}, make it a standby.`;
+    return `${summary} ${splitBrainNote} After ${quoteRemedy(name, { do: 'heal' })}, make ${agree('it a standby', 'them standbys')}.`;
   if (otherPrimaries.length > 0)
-    return `${summary} ${formatList(otherPrimaries)} still accepts writes, which is split brain.`;
+    return `${summary} ${formatList(otherPrimaries)} still ${agree('accepts', 'accept')} writes, which is split brain.`;
   const unresponsive = (database?.replicas ?? [])
     .filter((one) => one.node !== node && !one.answers)
     .map((one) => one.node);

@@ -4,7 +4,7 @@ import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts'
 import { quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
-import { formatList } from '../../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
@@ -341,9 +341,11 @@ function describeOutcome(
   const splitDatabases = promotedDatabases
     .filter((database) => listActiveNodes(view, database).length > 1)
     .map(({ short }) => short);
-  if (partitionedActiveNodes.length > 0)
-    return `${node} is active. ${formatList(partitionedActiveNodes)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoteRemedy(view.name, { do: 'heal' })}, choose whose rows to keep.`;
-  if (splitDatabases.length > 0) return `${formatList(splitDatabases)} is split: another server is still active.`;
+  const beyondCutCount = partitionedActiveNodes.length;
+  if (beyondCutCount > 0)
+    return `${node} is active. ${formatList(partitionedActiveNodes)} ${plural(beyondCutCount, 'is', 'are')} beyond the cut and still active, which is split brain: what ${plural(beyondCutCount, 'it acknowledges', 'they acknowledge')} never reaches ${node}. After ${quoteRemedy(view.name, { do: 'heal' })}, choose whose rows to keep.`;
+  if (splitDatabases.length > 0)
+    return `${formatList(splitDatabases)} ${plural(splitDatabases.length, 'is', 'are')} split: another server is still active.`;
   return unresponsiveNodes.length === 0
     ? `${node} is active.`
     : `${node} is active. ${formatList(unresponsiveNodes)} did not respond: if a server there was active, it comes back active, which is a split.`;

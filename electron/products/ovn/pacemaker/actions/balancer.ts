@@ -143,7 +143,7 @@ function describeChecks(view: LabView, nodes: readonly string[]): string {
   const promotedNodes = listPromotedNodes(view);
   const checks = nodes.map((node) => `${node} ${getLastCheck(view, node)}`).join(', ');
   if (upNodes.length <= 1) return `${upNodes.length === 0 ? 'none' : `only ${upNodes.join()}`} is UP: ${checks}`;
-  return `${formatList(upNodes)} are UP, and ${promotedNodes.length === 0 ? 'none' : formatList(promotedNodes)} is promoted: ${checks}`;
+  return `${formatList(upNodes)} are UP, and ${promotedNodes.length === 0 ? 'none' : formatList(promotedNodes)} ${promotedNodes.length > 1 ? 'are' : 'is'} promoted: ${checks}`;
 }
 
 /**
