@@ -32,14 +32,14 @@ export class Heartbeat {
   #previousStrayAddresses: ReadonlySet<string> = new Set();
   #membershipSignature = '';
   #isRoundRunning = false;
-  #isRoundRequested = false;
+  #requestedRound: 'regular' | 'extra' | null = null;
   #isStopped = false;
   #retryTimer: NodeJS.Timeout | null = null;
   readonly #regularTimer: NodeJS.Timeout;
 
   constructor(private readonly localMember: LocalMember) {
     localMember.database.onChange(() => this.#onDatabaseChange());
-    this.#regularTimer = setInterval(() => void this.#requestRound(/* isRegularRound */ true), INTERVAL_MS);
+    this.#regularTimer = setInterval(() => void this.#requestRound('regular'), INTERVAL_MS);
     this.#regularTimer.unref();
   }
 
@@ -62,16 +62,17 @@ export class Heartbeat {
       .join(',');
     if (signature === this.#membershipSignature) return;
     this.#membershipSignature = signature;
-    void this.#requestRound(/* isRegularRound */ false);
+    void this.#requestRound('extra');
   }
 
-  /** Runs a round. If one is already running, the new one follows it, with the `isRegularRound` of the running one. */
-  async #requestRound(isRegularRound: boolean): Promise<void> {
-    this.#isRoundRequested = true;
+  /** Runs a round. Those that are requested meanwhile follow it as one round, which is regular if any of them is. */
+  async #requestRound(kind: 'regular' | 'extra'): Promise<void> {
+    if (this.#requestedRound !== 'regular') this.#requestedRound = kind;
     if (this.#isRoundRunning) return;
     this.#isRoundRunning = true;
-    while (this.#isRoundRequested && !this.#isStopped) {
-      this.#isRoundRequested = false;
+    while (this.#requestedRound !== null && !this.#isStopped) {
+      const isRegularRound = this.#requestedRound === 'regular';
+      this.#requestedRound = null;
       try {
         await this.#runRound(isRegularRound);
       } catch (error) {
@@ -108,7 +109,7 @@ export class Heartbeat {
 
   #scheduleRetry(): void {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
-    this.#retryTimer = setTimeout(() => void this.#requestRound(/* isRegularRound */ false), RETRY_DELAY_MS);
+    this.#retryTimer = setTimeout(() => void this.#requestRound('extra'), RETRY_DELAY_MS);
     this.#retryTimer.unref();
   }
 
