@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { createServer as createSocket } from 'node:net';
 import { chmodSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { agentPort } from './agent-client.ts';
 import { readInventory, withDatabase, type SharedDatabaseSession } from './catalogue.ts';
 import { readDatabaseLogin } from './database-ini.ts';
 import { isSetUp } from './disks.ts';
@@ -23,9 +24,9 @@ import { readFullHostName } from './this-host.ts';
  * This program is the management agent of a host: Quorate's re-creation of openATTIC's REST API. All hosts share one
  * database with the inventory of hosts, disks, pools and volumes. Any host can list these, but only the host that owns
  * a pool or volume changes it.
- * The agent serves the API on this port, and its status on a Unix socket.
+ * The agent serves the API on `agentPort`, and its status on a Unix socket.
  */
-export const port = 8080;
+
 /** Captures the kind of object and an optional name, e.g. in `/openattic/api/volumes/data-1`. */
 const apiPathPattern = /^\/openattic\/api\/(hosts|disks|pools|volumes)(?:\/([\w-]+))?$/;
 /** The socket on which Quorate reads this host's status. */
@@ -102,6 +103,7 @@ async function createOrDeleteObject(
       token,
       ownerName: owner,
       ownerAddress: rows[0]?.address ?? '',
+      ownerPort: agentPort,
       thisHostName: thisHost,
     });
   }
@@ -167,7 +169,7 @@ createServer((request, response) => {
       },
       () => response.destroy(),
     );
-}).listen(port);
+}).listen(agentPort);
 
 rmSync(statusSocket, { force: true });
 createSocket((socket) => {

@@ -1,4 +1,4 @@
-import { request } from 'node:http';
+import { agentPort, callAgent } from './agent-client.ts';
 import { readInventory, withDatabase, type Inventory } from './catalogue.ts';
 import { readDatabaseLogin } from './database-ini.ts';
 import { installHost } from './install.ts';
@@ -78,25 +78,18 @@ const readToken = (): Promise<string> =>
 
 /** Sends a request to this host's agent, and prints which hosts it passed through. */
 async function requestChange(method: string, path: string, body: unknown): Promise<void> {
-  const text = body === undefined ? '' : JSON.stringify(body);
-  const headers = { authorization: `Token ${await readToken()}`, 'content-length': Buffer.byteLength(text) };
-  const result = await new Promise<{ by?: string[]; error?: string; hint?: string | null }>((resolve, reject) => {
-    const outgoing = request(
-      { host: '127.0.0.1', port: 8080, method, path: `/openattic/api/${path}`, headers },
-      (response) => {
-        let responseText = '';
-        response.setEncoding('utf8').on('data', (piece: string) => (responseText += piece));
-        response.on('end', () => resolve(JSON.parse(responseText) as object));
-      },
-    );
-    outgoing.on('error', ({ message }) =>
-      reject(new OpenAtticError(503, `The agent of this host does not respond: ${message}`)),
-    );
-    outgoing.end(text);
+  const { body: outcome } = await callAgent({
+    host: '127.0.0.1',
+    port: agentPort,
+    method,
+    path: `/openattic/api/${path}`,
+    body: body === undefined ? '' : JSON.stringify(body),
+    token: await readToken(),
+  }).catch(({ message }: Error) => {
+    throw new OpenAtticError(503, `This host cannot take the request, because ${message}`);
   });
-  const { by: hostsPassed } = result;
-  if (hostsPassed === undefined) throw new OpenAtticError(409, result.error ?? 'no answer', result.hint ?? null);
-  const [firstHost = '', ...laterHosts] = hostsPassed;
+  if (!('by' in outcome)) throw new OpenAtticError(409, outcome.error, outcome.hint ?? null);
+  const [firstHost = '', ...laterHosts] = outcome.by;
   print(
     laterHosts.length === 0
       ? `Done by ${firstHost}`

@@ -1,4 +1,4 @@
-import { request as send } from 'node:http';
+import { callAgent } from './agent-client.ts';
 import { OpenAtticError } from './refusal.ts';
 
 /** The header that names the host which forwarded a request. Such a request is never forwarded again. */
@@ -13,45 +13,28 @@ export interface ForwardedRequest {
   /** The host that owns the object. */
   readonly ownerName: string;
   readonly ownerAddress: string;
+  readonly ownerPort: number;
   readonly thisHostName: string;
 }
 
 /**
  * Forwards a request to the openATTIC host that owns the object. A successful response lists the hosts that handled it
  * in `by`, to which this host adds itself.
- * @throws OpenAtticError if the owner does not respond
+ * @throws OpenAtticError if the owner's agent does not respond
  */
-export function forwardToOwner(
-  request: ForwardedRequest,
+export async function forwardToOwner(
+  forwarded: ForwardedRequest,
 ): Promise<{ readonly status: number; readonly body: unknown }> {
-  const { method, path, body, token, ownerName, ownerAddress, thisHostName } = request;
-  return new Promise((resolve, reject) => {
-    const headers = {
-      authorization: `Token ${token}`,
-      [forwardedByHeader]: thisHostName,
-      'content-length': Buffer.byteLength(body),
-    };
-    const outgoing = send({ host: ownerAddress, port: 8080, method, path, headers, timeout: 10_000 }, (response) => {
-      let text = '';
-      response.setEncoding('utf8').on('data', (piece: string) => (text += piece));
-      response.on('end', () => {
-        const parsed = JSON.parse(text) as { readonly by?: readonly string[] };
-        resolve({
-          status: response.statusCode ?? 500,
-          body: parsed.by === undefined ? parsed : { ...parsed, by: [thisHostName, ...parsed.by] },
-        });
-      });
-    });
-    outgoing.on('timeout', () => outgoing.destroy(new Error('no answer within 10 s')));
-    outgoing.on('error', ({ message }) =>
-      reject(
-        new OpenAtticError(
-          502,
-          `${ownerName} owns this object, but does not respond: ${message}`,
-          `Start ${ownerName}.`,
-        ),
-      ),
-    );
-    outgoing.end(body);
-  });
+  const { ownerName, ownerAddress: host, ownerPort: port, thisHostName, ...request } = forwarded;
+  const headers = { [forwardedByHeader]: thisHostName };
+  const { status, body } = await callAgent({ ...request, host, port, headers, timeoutMs: 10_000 }).catch(
+    ({ message }: Error) => {
+      throw new OpenAtticError(
+        502,
+        `${ownerName} owns this object, but ${message}`,
+        `Start ${ownerName} and its agent.`,
+      );
+    },
+  );
+  return { status, body: 'by' in body ? { ...body, by: [thisHostName, ...body.by] } : body };
 }
