@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { deployLabWithFiles } from './lab-with-files.ts';
 import { quorateOk } from './operated-lab.ts';
-import { buildCli } from './quorate.ts';
+import { buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -92,6 +92,12 @@ test('files are merged, and those that do not fit or are damaged change nothing'
   expect([added.has[0]?.count, added.replaces[0]?.count, await values()]).toEqual([3, 1, '0 1 2 b']);
 
   expect(await lab.refusal(lab.path('large'))).toMatch(/needs about \d+ MiB.*--memory/s);
+  await lab.run('node-1', 'chmod a-x /usr/bin/choom');
+  expect(await quorate('data', 'load', lab.name, lab.path('a'))).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('a could not be checked on node-1: the scratch server does not start'),
+  });
+  await lab.run('node-1', 'chmod a+x /usr/bin/choom');
   const sound = await readFile(lab.path('a'), 'latin1');
   const command = (...words: string[]) =>
     `*${words.length}\r\n${words.map((one) => `$${one.length}\r\n${one}\r\n`).join('')}`;

@@ -63,6 +63,17 @@ describe('errors', () => {
   });
 });
 
+test('a sound file is not blamed if the scratch server cannot be created', async () => {
+  const file = await lab.write('sound.sql', 'CREATE TABLE sound (id int);');
+  await lab.sh('chmod a-x /usr/lib/postgresql/17/bin/initdb');
+  const result = await lab.attempt(file);
+  await lab.sh('chmod a+x /usr/lib/postgresql/17/bin/initdb');
+  expect(result).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('sound.sql could not be checked on node-1: initdb has failed'),
+  });
+});
+
 test('a statement that exceeds the memory of the node is refused, and the live server survives', async () => {
   const { exitCode, stderr } = await lab.attempt(await script(table, `INSERT INTO t VALUES (0)${',(1)'.repeat(2e6)};`));
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining('--memory')]);

@@ -17,6 +17,9 @@ export const describeCommandFailure = ({ exitCode, stdout, stderr }: NodeCommand
   return cause.endsWith('.') ? cause : `${cause}.`;
 };
 
+/** The exit code of a check that has failed for a reason other than its files, as with env(1) and timeout(1). */
+const checkFailedExitCode = 125;
+
 /** 128 + 9: the process was killed by SIGKILL. */
 const sigkillExitCode = 137;
 
@@ -29,7 +32,7 @@ const describeExitCode = (exitCode: number): string =>
  * Returns the description of the user's data files that a command has printed after checking them.
  * @param inputName how messages name the files
  * @throws LabError 'input/invalid' if the command rejected the files or does not exist; 'command/failed' if it was
- *   killed
+ *   killed, or could not check them
  */
 export function requireDataDescription(result: NodeCommandResult, inputName: string, node: string): DataDescription {
   const description = parseDataDescription(result.stdout);
@@ -45,14 +48,11 @@ export function requireDataDescription(result: NodeCommandResult, inputName: str
       'command/failed',
       `The program that read ${inputName} on ${node} was killed. Nothing was changed.`,
     );
-  throw new LabError(
-    'input/invalid',
-    `${inputName} cannot be loaded: ${describeCommandFailure(result)} Nothing was changed.`,
-    {
-      field: 'file',
-      ...(description.fix !== null && { fix: description.fix }),
-    },
-  );
+  const reason = `${describeCommandFailure(result)} Nothing was changed.`;
+  const advice = description.fix === null ? {} : { fix: description.fix };
+  if (result.exitCode === checkFailedExitCode)
+    throw new LabError('command/failed', `${inputName} could not be checked on ${node}: ${reason}`, advice);
+  throw new LabError('input/invalid', `${inputName} cannot be loaded: ${reason}`, { field: 'file', ...advice });
 }
 
 /**

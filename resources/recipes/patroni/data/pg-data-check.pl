@@ -7,7 +7,7 @@ use List::Util qw(all uniq);
 sub run {
   my @paths = @_;
   Operation::require_free_disk();
-  Sandbox::create();
+  Operation::without_files(\&Sandbox::create);
   my @inputs = monitored('Inspecting the files', sub { Inputs::find(@paths) });
   Report::line(format => join ' and ', uniq map { $_->{format} } @inputs);
   my $plan = make_plan(\@inputs);
@@ -41,7 +41,7 @@ sub live_state {
 # Leaves the scratch server running, with the databases of the plan.
 sub make_plan {
   my ($inputs) = @_;
-  my ($live, $stand_ins) = (live_state(), StandIns->new(@$inputs));
+  my ($live, $stand_ins) = (Operation::without_files(\&live_state), StandIns->new(@$inputs));
   my $set_up = Operation::is_adding() ? "Copying the lab's data into a scratch server" : 'Starting a scratch server';
   my $plan   = monitored($set_up, sub { Read::all($inputs, $live, $stand_ins) });
   $plan->{inputs} = $inputs;

@@ -24,6 +24,19 @@ sub path             { "$work/$_[0]" }
 # Starts the names of staging databases, and the comments of roles that an unfinished load has created.
 sub staging_prefix { 'quorate_load_' }
 
+# With 125, Quorate does not blame the files.
+my $failure_code = 1;
+sub failure_code { $failure_code }
+
+# Runs a part of the check that does not depend on the user's files.
+sub without_files {
+  my ($part) = @_;
+  $failure_code = 125;
+  my $result = $part->();
+  $failure_code = 1;
+  return $result;
+}
+
 sub store {
   my ($name, $value) = @_;
   Storable::nstore($value, path("$name.new"));

@@ -20,7 +20,7 @@ sub all {
 sub set_up {
   my ($reading) = @_;
   my ($live, $stand_ins) = @$reading{qw(live stand_ins)};
-  Scratch::create($live);
+  Operation::without_files(sub { Scratch::create($live) });
   my $session = Session->new('scratch');
   $stand_ins->create_roles($session, $live);
   copy_lab($session, $live) if Operation::is_adding();

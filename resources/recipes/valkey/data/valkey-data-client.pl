@@ -3,7 +3,8 @@ use strict;
 use warnings;
 
 # Quorate takes an exit code above 127 to mean that the data may have changed, so `die` must not choose the code.
-our $failure_code = 1;
+# With 125, it does not blame the file, which only `refuse` does.
+our $failure_code = 125;
 END { $? = $failure_code if $? }
 
 sub refuse {
@@ -12,6 +13,7 @@ sub refuse {
   # Quorate puts the names of the user's files before the reason.
   my $name = base_name($ARGV[-1]);
   $reason =~ s/\A\Q$name\E /it / if @ARGV == 2;
+  $failure_code = 1 if $failure_code == 125;
   die "$reason\n";
 }
 

@@ -92,7 +92,8 @@ sub read_input {
 
 sub explain_failure {
   my ($name, $writer) = @_;
-  my $log = scratch_log() =~ s/.*?Server initialized//sr;
+  my $log = scratch_log();
+  $log =~ s/.*?Server initialized//s or die 'the scratch server does not start', $log =~ /(.+)\s*\z/ ? ": $1\n" : "\n";
   refuse("$name has data of the module $1, which this lab's Valkey lacks", 'Save it without the keys of that module.')
     if $log =~ /no matching module(?: type)? '(.*?)'/;
   refuse("$name uses more than the $1 databases of this lab", 'Raise `databases` in /etc/valkey/valkey.conf of each node, and restart Valkey.')

@@ -37,7 +37,8 @@ sub start_scratch {
   $server = fork // die "fork: $!\n";
   if ($server == 0) {
     open $_, '>>', 'scratch/log' for \*STDOUT, \*STDERR;
-    exec @command or POSIX::_exit(127);
+    exec @command or syswrite STDERR, "$command[0]: $!\n";
+    POSIX::_exit(127);
   }
   watch_scratch($name, sub { scalar(scratch_log() =~ /Ready to accept/) });
   return defined $server;
