@@ -2,6 +2,7 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
 import { deployLabWithFiles } from './lab-with-files.ts';
 import { quorateOk } from './operated-lab.ts';
 import { buildCli, quorate, startQuorate } from './quorate.ts';
@@ -9,6 +10,7 @@ import { buildCli, quorate, startQuorate } from './quorate.ts';
 beforeAll(buildCli, 300_000);
 
 const timeout = 900_000;
+const etcdFolder = join(import.meta.dirname, '../../resources/recipes/etcd');
 const digest = "etcdctl get --prefix '' | sha256sum";
 
 /** Runs a script whose `etcdctl` uses another server, with the data directory `site`. */
@@ -46,9 +48,81 @@ ${digest}
   await Promise.all([lab.cleanedUp('node-1'), lab.cleanedUp('node-2'), lab.green()]);
 });
 
+test(
+  'the variables of /etc/default/etcdctl disturb no save, load, action or change of members',
+  { timeout },
+  async () => {
+    const lab = await deployLabWithFiles('etcd-variables', 'etcd', '--nodes', '2');
+    const value = (node: string) => lab.run(node, 'etcdctl get value --print-value-only');
+    const urls = await lab.run(
+      'node-1',
+      "etcdctl put value saved >&2; etcdctl member list | cut -d' ' -f5 | tr -d '\\n'",
+    );
+    await lab.run(
+      'node-1',
+      'openssl req -x509 -newkey rsa -nodes -subj /CN=own -keyout /etc/own.key -out /etc/own.pem',
+    );
+    const certificates = await lab.run('node-1', 'tar -cP /etc/own.* | base64 -w0');
+    const variables = [
+      `ETCDCTL_ENDPOINTS=${urls.replace(/,$/, '')}`,
+      'ETCDCTL_CACERT=/etc/own.pem ETCDCTL_CERT=/etc/own.pem ETCDCTL_KEY=/etc/own.key',
+      'ETCDCTL_WRITE_OUT=fields ETCDCTL_HEX=true ETCDCTL_COMMAND_TIMEOUT=9s ETCDCTL_DIAL_TIMEOUT=9s',
+      'ETCD_CONFIG_FILE=/etc/etcd.yaml ETCD_DATA_DIR=/var/lib/etcd',
+    ].join(' ');
+    const setVariables = (node: string) =>
+      lab.run(node, `echo ${certificates} | base64 -d | tar -xP; echo 'export ${variables}' >/etc/default/etcdctl`);
+    await Promise.all(['node-1', 'node-2'].map(setVariables));
+
+    expect(await quorateOk('data', 'save', lab.name, lab.path('saved'))).toContain('1 key');
+    await lab.run('node-1', 'etcdctl put value later; etcdctl put other 1');
+    expect(await lab.load(lab.path('saved'))).toMatchObject({ has: [{ count: 1 }], replaces: [{ count: 2 }] });
+    expect(await value('node-2')).toBe('saved');
+
+    // The scratch server needs certificates of its own to turn this file's authentication off.
+    await lab.make(`unset "\${!ETCD@}"
+${onSite('etcdctl put value locked; etcdctl user add root:example; etcdctl auth enable')}`);
+    await lab.load(lab.path('site'));
+    expect(await value('node-2')).toBe('locked');
+
+    await quorateOk('do', lab.name, 'free-space');
+    await quorateOk('do', lab.name, 'move-leader', 'node-2');
+    await quorateOk('member', 'add', lab.name);
+    await lab.green();
+    expect(await lab.run('node-3', 'ETCDCTL_WRITE_OUT=json bash -c "etcdctl get value" | jq .count')).toBe('1');
+
+    const recipe = parse(await readFile(join(etcdFolder, 'recipe.yaml'), 'utf8')) as { canary: { has: string } };
+    const has = `address=$(hostname -I | cut -d' ' -f1) drill=own n=1; (${recipe.canary.has}) >&2 && echo yes || echo no`;
+    await lab.run('node-1', "etcdctl put quorate/own/1 ''");
+    expect(await lab.run('node-1', has)).toBe('yes');
+    await lab.run('node-1', 'systemctl stop etcd');
+    expect(await lab.run('node-1', has)).toBe('no');
+  },
+);
+
+test('a sound snapshot is not blamed if the scratch server or its client cannot run', { timeout }, async () => {
+  const lab = await deployLabWithFiles('etcd-blame', 'etcd', '--nodes', '1');
+  await lab.make('etcdctl snapshot save sound');
+  const breakages = [
+    ['choom', 'echo choom has failed >&2; exit 1', 'choom has failed'],
+    [
+      'etcdctl',
+      '[[ $* != *--limit* ]] || { echo Error: bad flag >&2; exit 1; }; exec /usr/bin/etcdctl "$@"',
+      'bad flag',
+    ],
+  ];
+  for (const [program, script, reason] of breakages) {
+    const path = `/usr/local/sbin/${program}`;
+    await lab.run('node-1', `printf '%s\\n' '#!/bin/bash' '${script}' >${path}; chmod +x ${path}`);
+    expect(await quorate('data', 'load', lab.name, lab.path('sound'))).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringMatching(`sound could not be checked on node-1: .*${reason}`),
+    });
+    await lab.run('node-1', `rm ${path}`);
+  }
+});
+
 /** Scripts of another user than root, which unpack `$file` themselves, and which the test can hold up. */
-const ownData = `needs: { become-users: The data scripts run as nobody. }
-data:
+const ownData = `data:
   user: nobody
   save: etcdctl get value --print-value-only | gzip >"$file"
   check: mv "$file" "$file.gz"; gunzip "$file.gz"; echo "has $(wc -l <"$file") lines"
@@ -65,9 +139,10 @@ data:
 test('a leaderless recipe saves and loads, and an interrupted load leaves nothing behind', { timeout }, async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-recipe-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  await cp(join(import.meta.dirname, '../../resources/recipes/etcd'), folder, { recursive: true });
+  await cp(etcdFolder, folder, { recursive: true });
   const recipe = (await readFile(join(folder, 'recipe.yaml'), 'utf8'))
     .replace('name: etcd', 'name: leaderless-data')
+    .replace('\nneeds:\n', '$&  become-users: The data scripts run as nobody.\n')
     .replace('forwardsWrites: true', 'leaderless: true')
     .replaceAll('on: leader', 'on: peer')
     .replace(/^data:\n.*?\n\n/ms, () => ownData)

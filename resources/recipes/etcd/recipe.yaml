@@ -87,7 +87,8 @@ join:
     save: secretSettings
     run: |
       # They can name more files, e.g. keys.
-      for path in /etc/etcd.yaml /etc/default/etcdctl $(grep -oP '(-file: *|-key=)"?\K/[\w./-]+' /etc/etcd.yaml); do
+      for path in /etc/etcd.yaml /etc/default/etcdctl ${ETCDCTL_CACERT:-} ${ETCDCTL_CERT:-} ${ETCDCTL_KEY:-} \
+        $(grep -oP '(-file: *|-key=)"?\K/[\w./-]+' /etc/etcd.yaml); do
         if [[ -f $path && -r $path ]]; then echo "$path"; fi
       done | sort -u | tar -czhP -T - | base64 -w0
   # etcd refuses this until all members have been connected for 5 s.
@@ -226,7 +227,10 @@ canary:
   failover: 15
   write: etcdctl put "quorate/$drill/$n" ''
   refused: [database space exceeded, not supported for learner]
-  has: etcdctl get --consistency=s --keys-only "quorate/$drill/$n" | grep .
+  has: |
+    # With several endpoints, any member could respond.
+    [[ ! ${ETCDCTL_ENDPOINTS:-} =~ [^,]*"$address":[0-9]+ ]] || ETCDCTL_ENDPOINTS=$BASH_REMATCH
+    etcdctl get --consistency=s --keys-only "quorate/$drill/$n" | grep .
   list: etcdctl get --prefix --keys-only quorate/ | sed -n 's|^quorate/||p'
   remove: etcdctl del --prefix "quorate/$drill/"
   # A read that needs the quorum, as a write does.
