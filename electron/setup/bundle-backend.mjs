@@ -79,6 +79,8 @@ export async function bundleBackend() {
     build({
       ...esModuleOptions,
       entryPoints: { cli: 'electron/cli.ts', serve: 'electron/serve.ts' },
+      // An old Node must be able to parse the check of its version.
+      target: 'node12.20',
       plugins: [lazyModules],
     }),
     // A sandboxed preload script cannot be an ES module.

@@ -1,3 +1,5 @@
+// Every script of the set-up imports this file.
+import './check-node.mjs';
 import { createHash } from 'node:crypto';
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -7,28 +9,30 @@ import { runQuietly, SetupError } from './say.mjs';
 import { withLock } from './lock.mjs';
 import { resolveLockfile } from './resolve-lockfile.mjs';
 
-/** The oldest supported version of Node, as in `engines` of package.json. */
-const minNodeVersion = [20, 19];
 /**
  * How often `npm ci` is tried after network errors. npm 11 gives up if a download is interrupted, but caches the
  * others, so the next attempt has less to do.
  */
 const maxInstallAttempts = 3;
 
-/** Checks the version of Node. @throws SetupError if Node is too old */
-export function checkNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  const [minMajor, minMinor] = minNodeVersion;
-  if (major < minMajor || (major === minMajor && minor < minMinor)) {
-    throw new SetupError(
-      `Quorate needs Node ${minNodeVersion.join('.')} or later, this is ${process.versions.node}.`,
-      'Install Node 20 LTS or later.',
-    );
-  }
+/** npm chooses native packages by the system and by the version of Node, and silently skips those that do not fit. */
+const thisSystem = `${process.platform}-${process.arch}`;
+/** Only the major version counts, because every locked package fits all its supported minor versions. */
+const thisNode = `node-${process.versions.node.split('.')[0]}`;
+
+/** The stamp file holds three words about the last installation: the lockfile's hash, the system, and Node. */
+const getStampFile = (root) => join(root, 'node_modules', '.quorate-lock');
+
+/** Reads the stamp file. The keys are undefined without one, and earlier versions wrote only the hash. */
+function readStamp(root) {
+  const file = getStampFile(root);
+  const [lockfileHash, system, node] = existsSync(file) ? readFileSync(file, 'utf8').split(' ') : [];
+  return { lockfileHash, system, node };
 }
 
 /**
- * Installs the packages of package-lock.json without running their scripts. Does nothing if they are already installed.
+ * Installs the packages of package-lock.json without running their scripts. Does nothing if they are already installed
+ * for this system and this Node.
  * @param {string} root the project's top folder
  * @param {import('./say.mjs').Run} runStep wraps the installation, e.g. to print its duration; only called if there is
  *   something to install
@@ -36,22 +40,34 @@ export function checkNode() {
  * @throws SetupError if npm fails, or if this user may not write to the folder
  */
 export async function ensureModules(root, runStep = (_title, work) => work()) {
-  // The stamp file holds the hash of the lockfile that was last installed.
-  const stampFile = join(root, 'node_modules', '.quorate-lock');
   const lockfileHash = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))
     .digest('hex');
-  const isInstalled = () => existsSync(stampFile) && readFileSync(stampFile, 'utf8') === lockfileHash;
+  const isInstalled = () => {
+    const stamp = readStamp(root);
+    // Those who share another user's checkout need not have the same Node.
+    const fitsNode = stamp.node === thisNode || !isWritable(root);
+    return stamp.lockfileHash === lockfileHash && stamp.system === thisSystem && fitsNode;
+  };
   if (isInstalled()) return 'present';
   assertProjectWritable(root);
   return runStep('Installing node modules, which takes a minute or two', () =>
     withLock(root, async () => {
       if (isInstalled()) return 'present';
       await install(root);
-      writeFileSync(stampFile, lockfileHash);
+      writeFileSync(getStampFile(root), [lockfileHash, thisSystem, thisNode].join(' '));
       return 'installed';
     }),
   );
+}
+
+function isWritable(folder) {
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /**
@@ -61,51 +77,72 @@ export async function ensureModules(root, runStep = (_title, work) => work()) {
  * @throws SetupError that names the owner, if this user may not write to the folder
  */
 export function assertProjectWritable(root) {
-  try {
-    accessSync(root, constants.W_OK);
-  } catch {
-    const { uid } = statSync(root);
-    const owner = spawnSync('id', ['-nu', String(uid)], { encoding: 'utf8' }).stdout?.trim() || `user ${uid}`;
-    throw new SetupError(
-      `Quorate in ${root} has to be built again, and only ${owner} can do that.`,
-      `As ${owner}: cd '${root}' && npm start`,
-    );
-  }
+  if (isWritable(root)) return;
+  const { uid } = statSync(root);
+  const owner = spawnSync('id', ['-nu', String(uid)], { encoding: 'utf8' }).stdout?.trim() || `user ${uid}`;
+  throw new SetupError(
+    `Quorate in ${root} has to be built again, and only ${owner} can do that.`,
+    `As ${owner}: cd '${root}' && npm start`,
+  );
 }
 
 const isNetworkError = (error) => error.message.includes('npm error network');
 
-/** Installs the packages from their usual addresses, or else from those that the registry lists. */
+const stagingFolderName = '.staging';
+
+/** Installs the packages in a separate folder, and replaces the present ones only when that has succeeded. */
 async function install(root) {
+  const modulesFolder = join(root, 'node_modules');
+  const stagingFolder = join(modulesFolder, stagingFolderName);
+  const stagedModules = join(stagingFolder, 'node_modules');
+  await rm(stagingFolder, { recursive: true, force: true });
+  await mkdir(stagingFolder, { recursive: true });
   try {
-    await installFromUsualAddresses(root);
-  } catch (error) {
-    if (isNetworkError(error)) throw error;
-    // A registry may keep its tarballs elsewhere. Any other failure repeats, and is then reported.
-    await runNpmCi(root);
+    await stagePackages(root, stagingFolder);
+    // From its hidden lockfile, a later `npm install` could copy the addresses into `package-lock.json`.
+    await rm(join(stagedModules, '.package-lock.json'), { force: true });
+    const { system = thisSystem } = readStamp(root);
+    await rm(getStampFile(root), { force: true });
+    if (system === thisSystem) await moveElectronBinary(modulesFolder, stagedModules);
+    // The folder itself stays, since it can be a mount point.
+    for (const name of await readdir(modulesFolder))
+      if (name !== stagingFolderName) await rm(join(modulesFolder, name), { recursive: true, force: true });
+    for (const name of await readdir(stagedModules)) await rename(join(stagedModules, name), join(modulesFolder, name));
+  } finally {
+    await rm(stagingFolder, { recursive: true, force: true });
   }
 }
 
-/** Runs `npm ci` with a lockfile that has addresses, in a separate folder so that `package-lock.json` is unchanged. */
-async function installFromUsualAddresses(root) {
+/** Runs `npm ci` with the packages' usual addresses, or else with those that the registry lists. */
+async function stagePackages(root, stagingFolder) {
   const registryUrl = process.env.npm_config_registry ?? (await runNpm(['config', 'get', 'registry'], root)).trim();
   const lockfile = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
-  const modulesFolder = join(root, 'node_modules');
-  const stagingFolder = join(modulesFolder, '.staging');
-  await mkdir(modulesFolder, { recursive: true });
-  // The folder itself stays, since it can be a mount point.
-  for (const name of await readdir(modulesFolder))
-    await rm(join(modulesFolder, name), { recursive: true, force: true });
-  await mkdir(stagingFolder);
   for (const name of ['package.json', '.npmrc'])
     if (existsSync(join(root, name))) await copyFile(join(root, name), join(stagingFolder, name));
-  writeFileSync(join(stagingFolder, 'package-lock.json'), JSON.stringify(resolveLockfile(lockfile, registryUrl)));
-  await runNpmCi(stagingFolder);
-  const stagedModules = join(stagingFolder, 'node_modules');
-  // From its hidden lockfile, a later `npm install` could copy the addresses into `package-lock.json`.
-  await rm(join(stagedModules, '.package-lock.json'), { force: true });
-  for (const name of await readdir(stagedModules)) await rename(join(stagedModules, name), join(modulesFolder, name));
-  await rm(stagingFolder, { recursive: true });
+  const installFrom = (stagedLockfile) => {
+    writeFileSync(join(stagingFolder, 'package-lock.json'), JSON.stringify(stagedLockfile));
+    return runNpmCi(stagingFolder);
+  };
+  try {
+    await installFrom(resolveLockfile(lockfile, registryUrl));
+  } catch (error) {
+    if (isNetworkError(error)) throw error;
+    // A registry may keep its tarballs elsewhere. Any other failure repeats, and is then reported.
+    await installFrom(lockfile);
+  }
+}
+
+/**
+ * Moves Electron's downloaded binary into the new packages, if they have the same version of Electron. Its installer
+ * (`install.js` of Electron 45) unpacks the binary into `dist`, and then writes `path.txt`.
+ */
+async function moveElectronBinary(oldModules, newModules) {
+  const [from, to] = [oldModules, newModules].map((folder) => join(folder, 'electron'));
+  const [versionFile, manifest] = [join(from, 'dist', 'version'), join(to, 'package.json')];
+  if (![versionFile, manifest, join(from, 'path.txt')].every((path) => existsSync(path))) return;
+  const binaryVersion = readFileSync(versionFile, 'utf8').trim().replace(/^v/, '');
+  if (binaryVersion !== JSON.parse(readFileSync(manifest, 'utf8')).version) return;
+  for (const name of ['dist', 'path.txt']) await rename(join(from, name), join(to, name));
 }
 
 /** Runs `npm ci`, and tries again after a network error while attempts are left. */

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkNode, ensureModules, runNpm } from './modules.mjs';
+import { ensureModules, runNpm } from './modules.mjs';
 import { exitOnSetupError, runInTerminal, runQuietly, runSetupStep } from './say.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -21,7 +21,6 @@ async function packForNpm() {
 }
 
 try {
-  checkNode();
   await ensureModules(root, runSetupStep);
   await runSetupStep('npm package', packForNpm);
   const builder = join(root, 'node_modules', 'electron-builder', 'cli.js');

@@ -1,11 +1,10 @@
 /** `npm run --silent quorate -- VERB`: runs the command line. Builds it first if its sources have changed. */
 import { join } from 'node:path';
-import { checkNode, ensureModules } from './modules.mjs';
+import { ensureModules } from './modules.mjs';
 import { exitOnSetupError, runSetupStep } from './say.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 try {
-  checkNode();
   await ensureModules(root, runSetupStep);
   const { ensureBuild } = await import('./build.mjs');
   await ensureBuild(runSetupStep);

@@ -4,7 +4,7 @@ import { ensureBaseImage } from './base-image.mjs';
 import { askToInstallDocker } from './docker.mjs';
 import { beginBaseImage } from './early-base.mjs';
 import { ensureEngine, needsDocker, waitForDocker } from './engine.mjs';
-import { checkNode, ensureModules } from './modules.mjs';
+import { ensureModules } from './modules.mjs';
 import { ensurePackages } from './packages.mjs';
 import { isPreapproved } from './permission.mjs';
 import { isTolerable, runInTerminal, say, SetupError, runSetupStep } from './say.mjs';
@@ -42,7 +42,6 @@ export async function setUp({
   later: deferredBuildParts = [],
   needsEngine = true,
 } = {}) {
-  checkNode();
   prepareEnvironment();
   say('Setting up');
   const cli = join(root, 'dist', 'cli.js');

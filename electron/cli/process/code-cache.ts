@@ -1,4 +1,5 @@
-import { isAscii } from 'node:buffer';
+// Importing `isAscii` by name would fail on an old Node before its version is checked.
+import buffer from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
@@ -40,7 +41,7 @@ export function runWithCodeCache(filename: string, cachePath: string | null): ()
   const sourceChecksum = cachePath === null ? 0 : checksumCacheSource(sourceBytes);
   const cacheBytes = cachePath === null ? null : readCacheFile(cachePath, sourceChecksum);
   // Node.js stores a long Latin-1 string outside V8's heap, which spares a garbage collection.
-  const sourceText = sourceBytes.toString(isAscii(sourceBytes) ? 'latin1' : 'utf8');
+  const sourceText = sourceBytes.toString(buffer.isAscii(sourceBytes) ? 'latin1' : 'utf8');
   const script = new Script(sourceText, {
     filename,
     ...(cacheBytes === null ? {} : { cachedData: cacheBytes.subarray(headerBytes) }),

@@ -1,0 +1,65 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { transform } from 'esbuild';
+import { expect, it } from 'vitest';
+import { isSupportedNode } from './node-version.mjs';
+import { packageRoot } from './package-root.ts';
+
+interface Manifest {
+  readonly engines?: { readonly node?: string };
+}
+
+const read = (path: string): string => readFileSync(join(packageRoot, path), 'utf8');
+const { packages } = JSON.parse(read('package-lock.json')) as { packages: Record<string, Manifest> };
+/** The library with which npm reads `engines`. It is installed for electron-builder. */
+const { satisfies } = createRequire(join(packageRoot, 'node_modules', 'app-builder-lib', 'package.json'))('semver') as {
+  satisfies(this: void, version: string, range: string): boolean;
+};
+
+const range = (count: number) => Array.from({ length: count }, (_, index) => index);
+const versions = range(40).flatMap((major) => range(40).map((minor) => `${major}.${minor}.0`));
+const listSatisfying = (ranges: readonly (string | undefined)[]) =>
+  versions.filter((version) => ranges.every((one = '*') => satisfies(version, one)));
+
+/** Electron's tools ask for 22.12, which can `require` an ES module. So can 20.19, and npm installs them anyway. */
+const electronTools =
+  /^node_modules\/(electron|node-abi|@electron\/(fuses|get|rebuild)|@electron-internal\/extract-zip)$/;
+
+it('accepts exactly the versions of Node that package.json names, and that every locked package supports', () => {
+  const accepted = versions.filter(isSupportedNode);
+  const needs = Object.entries(packages)
+    .filter(([path]) => path !== '')
+    .map(([path, { engines }]) => (electronTools.test(path) ? `^20.19 || ${engines?.node}` : engines?.node));
+  expect(accepted).toEqual(listSatisfying([...new Set(needs)]));
+  for (const { engines } of [JSON.parse(read('package.json')) as Manifest, packages[''] ?? {}])
+    expect(accepted).toEqual(listSatisfying([engines?.node]));
+});
+
+it.for([
+  ['electron/setup/start.mjs', 'no-such-verb'],
+  ['electron/setup/test.mjs', 'no-such-suite'],
+  ['electron/setup/build.mjs'],
+  ['electron/setup/quorate.mjs', '--version'],
+  ['dist/cli.js', '--version'],
+])('%s explains that Node is too old, before it uses anything newer', ([script = '', ...args], { skip }) => {
+  skip(script.startsWith('dist/') && !existsSync(join(packageRoot, script)), 'the command line is not built');
+  const imitateNode18 = `Object.defineProperty(process.versions, 'node', { value: '18.19.0' });
+    delete Array.prototype.toSorted;`;
+  const nodeArgs = ['--import', `data:text/javascript,${encodeURIComponent(imitateNode18)}`];
+  const options = { cwd: packageRoot, encoding: 'utf8', timeout: 60_000 } as const;
+  expect(spawnSync(process.execPath, [...nodeArgs, script, ...args], options)).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^Quorate needs Node 20 .* This is 18\.19\.0\.\n→ .*\n$/) as string,
+  });
+});
+
+it.for(['electron/setup/check-node.mjs', 'electron/lib/node-version.mjs', 'dist/cli.js'])(
+  '%s has no syntax that Node 12 cannot parse',
+  async (path, { skip }) => {
+    skip(path.startsWith('dist/') && !existsSync(join(packageRoot, path)), 'the command line is not built');
+    const compile = async (target: string) => (await transform(read(path), { target })).code;
+    expect(await compile('node12.20')).toBe(await compile('esnext'));
+  },
+);
