@@ -1,12 +1,13 @@
 // A lock between the processes of this machine, held by listening on a socket. On Linux, that is an abstract socket,
-// whose name begins with a null byte and has no file. This file is JavaScript, because the set-up script needs it
-// before anything is built.
+// whose name begins with a null byte and has no file. On Windows, it is a named pipe. On macOS, it is a file, which
+// needs a guard (`socket-file-lock.mjs`). This file is JavaScript, because the set-up needs it before any build.
 import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createLockServer, hasErrorCode, waitForRelease } from './lock-socket.mjs';
+import { takeGuard, takeSocketFile } from './socket-file-lock.mjs';
 
 /**
  * Node 20 pads the name of an abstract socket to the 108 bytes of `sun_path` (unix(7)), and Node 22 and later do not.
@@ -34,15 +35,20 @@ async function detectPadding() {
   }
 }
 
+/** @param {string} name */
+const hashName = (name) => createHash('sha256').update(name).digest('hex').slice(0, 16);
+
+const hasSocketFiles = () => process.platform !== 'linux' && process.platform !== 'win32';
+
 /**
  * Returns the addresses of the sockets that together serve as a lock. The operating system releases them when the
  * process that listens there exits, even if it was killed.
  * @param {string} name
  */
 async function getLockAddresses(name) {
-  const socketName = `quorate-lock-${createHash('sha256').update(name).digest('hex').slice(0, 16)}`;
+  const socketName = `quorate-lock-${hashName(name)}`;
   if (process.platform === 'win32') return [`\\\\.\\pipe\\${socketName}`];
-  if (process.platform !== 'linux') return [join(tmpdir(), `${socketName}.sock`)];
+  if (hasSocketFiles()) return [join(tmpdir(), `${socketName}.sock`)];
   const address = `\0${socketName}`;
   nodePadsNames ??= detectPadding().catch((error) => {
     nodePadsNames = undefined;
@@ -85,39 +91,30 @@ export async function takeProcessLock(name, timeoutMs) {
     for (const release of releaseFunctions) release();
   };
   const addresses = await getLockAddresses(name);
+  const parts = hasSocketFiles()
+    ? [() => takeGuard(hashName(name), timeoutMs), ...addresses.map((path) => () => takeSocketFile(path, timeoutMs))]
+    : addresses.map((address) => () => takeAddress(address, timeoutMs));
   try {
-    for (const address of addresses) {
-      const release = await takeAddress(address, timeoutMs);
+    for (const takePart of parts) {
+      const release = await takePart();
       if (release === null) return null;
       releaseFunctions.unshift(release);
     }
     return releaseAll;
   } finally {
-    if (releaseFunctions.length < addresses.length) releaseAll();
+    if (releaseFunctions.length < parts.length) releaseAll();
   }
 }
 
 /**
- * Like {@link takeProcessLock}, for one socket. Waiters connect to the holder's socket, and are woken when it closes
- * their connections.
+ * Like {@link takeProcessLock}, for an abstract socket or a named pipe.
  * @param {string} address
  * @param {number} timeoutMs
  */
 async function takeAddress(address, timeoutMs) {
-  /** @type {Set<import('node:net').Socket>} */
-  const waiterSockets = new Set();
-  const server = createServer((socket) => {
-    waiterSockets.add(socket.resume());
-    socket.on('error', () => undefined).on('close', () => waiterSockets.delete(socket));
-  });
-  while (!(await tryListen(server, address))) {
-    const wasReleased = await waitForRelease(address, timeoutMs);
-    if (!wasReleased) return null;
-  }
-  return () => {
-    server.close();
-    for (const socket of waiterSockets) socket.destroy();
-  };
+  const { server, close } = createLockServer();
+  while (!(await tryListen(server, address))) if ((await waitForRelease(address, timeoutMs)) === 'timeout') return null;
+  return close;
 }
 
 /** Whether any caller holds this lock. The check delays none of them. @param {string} name */
@@ -134,9 +131,6 @@ function isListening(address) {
   ).finally(() => socket.destroy());
 }
 
-/** @param {unknown} error */
-const getErrorCode = (error) => (error instanceof Error && 'code' in error ? error.code : undefined);
-
 /**
  * Tries to listen on an address. Returns false if it is in use.
  * @param {import('node:net').Server} server
@@ -147,26 +141,7 @@ async function tryListen(server, address) {
     await once(server.listen(address), 'listening');
     return true;
   } catch (error) {
-    if (getErrorCode(error) === 'EADDRINUSE') return false;
+    if (hasErrorCode(error, ['EADDRINUSE'])) return false;
     throw error;
   }
-}
-
-/**
- * Waits until the holder releases the lock. Returns false on timeout.
- * @param {string} address
- * @param {number} timeoutMs
- */
-async function waitForRelease(address, timeoutMs) {
-  const socket = connect(address);
-  try {
-    await once(socket.resume(), 'close', { signal: AbortSignal.timeout(timeoutMs) });
-  } catch (error) {
-    if (getErrorCode(error) === 'ABORT_ERR') return false;
-    // On macOS the socket is a file, which remains when its process is killed.
-    if (getErrorCode(error) === 'ECONNREFUSED' && !address.startsWith('\0')) rmSync(address, { force: true });
-  } finally {
-    socket.destroy();
-  }
-  return true;
 }
