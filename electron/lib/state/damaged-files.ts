@@ -1,13 +1,16 @@
 import { randomUUID } from 'node:crypto';
-import { watch, type FSWatcher } from 'node:fs';
-import { mkdir, readdir } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import fs, { type FSWatcher } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { removePath } from '../file-in-use.ts';
 import type { DamagedFile } from '../../../shared/model/damaged-file.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /** Matches the end of a damaged file's name, e.g. `.damaged-20260131T120000-1a2b`. */
 const damagedSuffix = /\.damaged-\d{8}T\d{6}-\w+$/;
+
+/** How soon a damaged file is noticed in a folder that is not watched. */
+const scanIntervalMs = 60_000;
 
 /**
  * Returns a new path to which a state file that cannot be parsed is moved aside. The moved file is a *damaged file*.
@@ -30,24 +33,32 @@ export const describeDamagedFile = (damagedPath: string): string =>
  * Lets the app list and delete the state files that could not be parsed, and that Quorate has therefore moved aside.
  */
 export class DamagedFiles {
+  /** For each subscriber, the function that schedules a scan. */
+  readonly #scanRequests = new Set<() => void>();
+
   constructor(private readonly folder: string) {}
 
   /**
-   * Calls `onList` with the current list, and again after any process has changed the list. Each scan searches the
-   * folder tree, and then makes sure that exactly the existing folders are watched. Scans run one after the other.
+   * Calls `onList` with the current list, and again after any process has changed the list. Scans run one after the
+   * other, and at most one waits.
+   *
+   * Only the state folder and its direct subfolders are watched, which Quorate never renames or removes. Deeper ones,
+   * such as drafts, copies of recipes and virtual machines, are polled: Windows refuses to rename the parent of a
+   * watched folder, and removing a watched folder can flood Node with events.
    * @returns a function that stops watching
    */
   watch(onList: (files: readonly DamagedFile[]) => void): () => void {
     const watchers = new Map<string, FSWatcher>();
     let isSubscribed = true;
     let lastListing: string | null = null;
+    let isScanWaiting = false;
     let pendingScan: Promise<unknown> = mkdir(this.folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
     const tryWatchFolder = (folder: string) => {
       try {
         // Only rescan for damaged files and folders. Other files are replaced too often to scan each time.
-        const watcher = watch(folder, { persistent: false }, (event, name) => {
-          const mayBeFolder = name === null || !name.includes('.');
-          if (event === 'rename' && (mayBeFolder || damagedSuffix.test(name))) scheduleScan();
+        const watcher = fs.watch(folder, { persistent: false }, (event, name) => {
+          const mayBeFolder = folder === this.folder && name?.includes('.') === false;
+          if (event === 'rename' && (name === null || mayBeFolder || damagedSuffix.test(name))) scheduleScan();
         });
         watchers.set(folder, watcher.on('error', scheduleScan));
         return true;
@@ -57,8 +68,10 @@ export class DamagedFiles {
       }
     };
     const scan = async () => {
-      const { files, folders } = await searchFolderTree(this.folder);
+      isScanWaiting = false;
+      const { files, folders: allFolders } = await searchFolderTree(this.folder);
       if (!isSubscribed) return;
+      const folders = allFolders.filter((folder) => folder === this.folder || dirname(folder) === this.folder);
       for (const [folder, watcher] of watchers) {
         if (folders.includes(folder)) continue;
         watchers.delete(folder);
@@ -77,11 +90,17 @@ export class DamagedFiles {
       lastListing = paths.join('\n');
     };
     const scheduleScan = () => {
+      if (isScanWaiting) return;
+      isScanWaiting = true;
       pendingScan = pendingScan.then(scan);
     };
     scheduleScan();
+    const timer = setInterval(scheduleScan, scanIntervalMs).unref();
+    this.#scanRequests.add(scheduleScan);
     return () => {
       isSubscribed = false;
+      clearInterval(timer);
+      this.#scanRequests.delete(scheduleScan);
       for (const watcher of watchers.values()) watcher.close();
     };
   }
@@ -91,6 +110,7 @@ export class DamagedFiles {
     if (!(await listDamagedFiles(this.folder)).includes(path))
       throw new LabError('input/unknown', `${path} is not a damaged file that Quorate has kept.`, { field: 'path' });
     await removePath(path);
+    for (const scheduleScan of this.#scanRequests) scheduleScan();
   }
 }
 
@@ -101,7 +121,7 @@ const getOriginalName = (damagedPath: string): string => basename(damagedPath).r
  * read.
  */
 async function searchFolderTree(folder: string): Promise<{ readonly files: string[]; readonly folders: string[] }> {
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
+  const entries = await fs.promises.readdir(folder, { withFileTypes: true }).catch(() => null);
   if (entries === null) return { files: [], folders: [] };
   const subfolderResults = await Promise.all(
     entries.filter((entry) => entry.isDirectory()).map(({ name }) => searchFolderTree(join(folder, name))),
