@@ -45,9 +45,9 @@ export async function findResumedRecovery(
 }
 
 /**
- * Inserts a step that stores the recovery's record before the first command that changes anything. The guard's steps
- * come earlier, so a record implies that the guard has passed, and `quorate finish` does not run it again. The steps of
- * an action that abandons no nodes (`gaveUp` is missing) are returned unchanged.
+ * Inserts a step that stores the recovery's record before the first step that changes the survivor or deletes a node.
+ * The guard's steps come earlier, so a record implies that the guard has passed, and `quorate finish` does not run it
+ * again. The steps of an action that abandons no nodes (`gaveUp` is missing) are returned unchanged.
  */
 export function withRecoveryRecord(
   { engine, openChanges }: RunsDeps,
@@ -73,8 +73,8 @@ export function withRecoveryRecord(
       rest: { do: 'action', action, node: node ?? null, gaveUp: abandonedNodes, settings },
     });
   };
-  const firstChangeIndex = steps.findIndex((step) => step.kind === 'commands' && !isCheckStep(step));
-  return steps.toSpliced(firstChangeIndex, 0, {
+  const firstChangeIndex = steps.findIndex((step) => !precedesRecord(step, abandonedNodes));
+  return steps.toSpliced(firstChangeIndex === -1 ? steps.length : firstChangeIndex, 0, {
     kind: 'work',
     id: 'record',
     title: 'Record the start of the recovery',
@@ -82,6 +82,15 @@ export function withRecoveryRecord(
     commandLines: [],
     run: storeRecord,
   });
+}
+
+/**
+ * Whether a step only checks, compares replicas (a procedure) or waits, or turns off an abandoned node. Turning it off
+ * later would count as a change of that node, which invalidates the record.
+ */
+function precedesRecord(step: Step, abandonedNodes: readonly string[]): boolean {
+  if (step.kind === 'node') return step.action === 'kill' && abandonedNodes.includes(step.node);
+  return isCheckStep(step) || step.kind === 'procedure' || step.kind === 'wait';
 }
 
 /** Returns what to tell the user after a failed recovery, or null if none is in progress. */
