@@ -1,4 +1,6 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { ClientRequest } from 'node:http';
+import { Readable } from 'node:stream';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ScriptedIncus } from '../../../test/fakes/engines/scripted-incus.ts';
 import { IncusApi } from './api.ts';
 
@@ -34,6 +36,33 @@ it('asks the next host if one does not respond, and then asks that one first', a
   await both.requestJson({ ...call, method: 'POST' });
   expect(both.addresses).toEqual([address, away]);
   both.close();
+});
+
+const uploadOf = (content: Readable) => ({ ...call, method: 'POST', upload: { content, headers: {} } }) as const;
+
+it('uploads the whole stream to the next host if one refuses the connection', async () => {
+  const stopped = await ScriptedIncus.open();
+  stopped.close();
+  const both = new IncusApi({ ...incus.remote, addresses: [...stopped.remote.addresses, ...incus.remote.addresses] });
+  await both.requestJson(uploadOf(Readable.from(['first ', 'second'])));
+  expect(incus.requests.map(({ body }) => body)).toEqual(['first second']);
+  both.close();
+});
+
+it('does not send the rest of an upload to the next host if one becomes unreachable meanwhile', async () => {
+  const [address = ''] = incus.remote.addresses;
+  const twice = new IncusApi({ ...incus.remote, addresses: [address, `localhost:${address.split(':')[1]}`] });
+  const content = new Readable({ read: () => undefined });
+  const pipe = vi.spyOn(content, 'pipe');
+  content.push('first ');
+  const uploading = twice.requestJson(uploadOf(content));
+  await expect.poll(() => pipe.mock.lastCall?.[0]).toHaveProperty('socket.writable', true);
+  // This is how the kernel reports a host that no longer acknowledges what was sent.
+  (pipe.mock.lastCall![0] as ClientRequest).socket?.destroy(Object.assign(new Error('lost'), { code: 'ETIMEDOUT' }));
+  pipe.mockImplementation((next) => (next as ClientRequest).end('second'));
+  await expect(uploading).rejects.toMatchObject({ code: 'engine/unreachable' });
+  expect(incus.requests).toEqual([]);
+  twice.close();
 });
 
 it('gives up at its deadline, and only repeats on another host what changes nothing', async () => {

@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
 import { readStreamTail, type FileTail } from '../../lib/file-end.ts';
 import { toIncusConnectionError, toIncusError } from './errors.ts';
-import { PinnedAgent } from './pinned-agent.ts';
+import { hasFailedToConnect, PinnedAgent } from './pinned-agent.ts';
 import type { IncusRemote } from './remotes.ts';
 
 /** One request to the Incus REST API. */
@@ -213,10 +213,10 @@ export class IncusApi {
         lastError = error;
         // If the response was lost, ping the server: it may be healthy, and only waiting for another member that is
         // down.
-        const isServerDown = isConnectFailure(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
+        const isServerDown = isUnreachable(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
         if (!isServerDown) throw error;
         this.#addresses = [...this.#addresses.filter((other) => other !== address), address];
-        const isSafeToRepeat = method === 'GET' || isConnectFailure(error);
+        const isSafeToRepeat = method === 'GET' || hasFailedToConnect(error);
         if (!isSafeToRepeat) throw error;
       }
     }
@@ -261,12 +261,14 @@ export class IncusApi {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
         httpRequest.once('response', resolve).on('error', reject);
       });
-      // A buffer or JSON is sent at once. A stream is piped, and fails the request if it has already failed or fails
-      // later.
-      if (upload === undefined || Buffer.isBuffer(upload.content))
-        httpRequest.end(upload?.content ?? json ?? undefined);
-      else if (upload.content.errored) httpRequest.destroy(upload.content.errored);
-      else upload.content.on('error', (error) => httpRequest.destroy(error)).pipe(httpRequest);
+      const content = upload?.content ?? json;
+      if (content === null || Buffer.isBuffer(content)) httpRequest.end(content ?? undefined);
+      else if (content.errored) httpRequest.destroy(content.errored);
+      else {
+        content.on('error', (error) => httpRequest.destroy(error));
+        // A stream can only be read once, so it stays untouched for the next server until this one has accepted.
+        httpRequest.once('socket', () => content.pipe(httpRequest));
+      }
       return await consumeResponse(await response);
     } catch (error) {
       throw abortReason ?? error;
@@ -309,8 +311,8 @@ const getErrorCode = (error: unknown) => {
   return (cause as NodeJS.ErrnoException | undefined)?.code ?? '';
 };
 
-/** Checks whether an error means that no connection was made. */
-const isConnectFailure = (error: unknown) =>
+/** Checks whether an error means that the server cannot be reached. That can also happen in the middle of a request. */
+const isUnreachable = (error: unknown) =>
   ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'ENOTFOUND', 'EAI_AGAIN'].includes(getErrorCode(error));
 
 /** Checks whether an error means that a request was sent but got no response. */

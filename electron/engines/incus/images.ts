@@ -154,8 +154,8 @@ export class ClusterImages {
   async #upload(alias: string, upload: ImageUpload, signal: AbortSignal): Promise<void> {
     const requestPurpose = `copy the image ${alias}`;
     try {
-      // The API client can retry a request on another server, but not an upload, whose stream is read only once. So
-      // first make a request that finds a responsive server.
+      // An upload is not repeated once it has begun, and a kept connection may lead to a server that is gone. So first
+      // make a request that finds a responsive server.
       await this.#fetchByAlias(alias);
       const request = {
         method: 'POST',

@@ -6,6 +6,11 @@ import { LabError } from '../../../shared/errors.ts';
 /** How long a connection, including its TLS handshake, may take. */
 const connectTimeoutMs = 5000;
 
+const connectErrors = new WeakSet<object>();
+
+/** Whether a request has failed before it had a connection, so that nothing of it was sent. */
+export const hasFailedToConnect = (error: unknown): boolean => error instanceof Error && connectErrors.has(error);
+
 /**
  * An HTTPS agent that connects only to servers with a pinned certificate. The fingerprint check replaces all other
  * verification, because the certificate of an Incus cluster is self-signed. No request is sent before the check.
@@ -38,7 +43,10 @@ export class PinnedAgent extends Agent {
     const finish = (error: Error | null) => {
       clearTimeout(timer);
       socket.off('error', finish);
-      if (error !== null) socket.on('error', () => undefined).destroy();
+      if (error !== null) {
+        connectErrors.add(error);
+        socket.on('error', () => undefined).destroy();
+      }
       callback?.(error, socket);
     };
     const timer = setTimeout(() => finish(createTimeoutError(options.host)), connectTimeoutMs);

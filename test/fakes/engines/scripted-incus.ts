@@ -54,7 +54,10 @@ export class ScriptedIncus {
       ...createClientCertificate('client'),
     });
     server.on('request', (request, response) => {
-      void text(request).then((sent) => {
+      // Like Incus, it ignores a request whose connection breaks before its end.
+      const body = text(request).catch(() => null);
+      void body.then((sent) => {
+        if (sent === null) return;
         const url = new URL(request.url ?? '', 'https://incus');
         const received = {
           line: `${request.method} ${url.pathname}`,
