@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import type { Engines } from '../../engines/engine.ts';
 import { chooseSubnets, getConfiguredRange, listHostSubnets, overlapsAnySubnet } from '../../engines/subnets.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
@@ -8,6 +9,8 @@ import type { LabSubnets } from '../../engines/subnets.ts';
  */
 export class SubnetChoice {
   readonly #reservedByLab = new Map<string, LabSubnets>();
+  /** Each choice must see the reservation of the one before it. */
+  readonly #oneAtATime = pLimit(1);
 
   constructor(private readonly engine: Pick<Engines, 'networks'>) {}
 
@@ -18,13 +21,15 @@ export class SubnetChoice {
   }
 
   /** Chooses a free subnet for each network role, and reserves them for the lab. */
-  async chooseAndReserve(lab: string, roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
-    const reservedByOtherLabs = [...this.#reservedByLab.keys()]
-      .filter((other) => other !== lab)
-      .flatMap((other) => this.getReserved(other));
-    const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...excludedCidrs]);
-    this.#reservedByLab.set(lab, subnets);
-    return subnets;
+  chooseAndReserve(lab: string, roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
+    return this.#oneAtATime(async () => {
+      const reservedByOtherLabs = [...this.#reservedByLab.keys()]
+        .filter((other) => other !== lab)
+        .flatMap((other) => this.getReserved(other));
+      const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...excludedCidrs]);
+      this.#reservedByLab.set(lab, subnets);
+      return subnets;
+    });
   }
 
   /** Finds a subnet for each network role that neither this machine nor the engine uses, without reserving it. */
