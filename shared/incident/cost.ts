@@ -3,6 +3,7 @@ import { isCutFrom } from '../model/replica.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { formatList } from '../text/sentences.ts';
+import { listNodesBeyondCut } from '../verdict/beyond-cut.ts';
 import { getRolePhrases, formatLogSize } from '../verdict/role-phrases.ts';
 import type { VerdictInput } from '../verdict/verdict-types.ts';
 import { isCutOffAlone, forecastPromotion } from '../verdict/promotion-forecast.ts';
@@ -41,15 +42,14 @@ type ActionRemedy = Extract<Remedy, { readonly do: 'action' }>;
  * if there is neither, or the action is not a promotion.
  */
 function describePromotionRisk(
-  { databases }: VerdictInput,
+  lab: VerdictInput,
   { node, settings = {} }: ActionRemedy,
   action: ActionInfo | undefined,
 ): string | null {
   const promotes = action?.promotes;
   if (promotes === undefined || node === undefined) return null;
-  const nodesBeyondPartition = databases.flatMap(
-    ({ replicas }) => replicas.find((replica) => replica.node === node)?.cutFrom ?? [],
-  );
+  const { databases } = lab;
+  const nodesBeyondPartition = listNodesBeyondCut(lab, node);
   const forecast = forecastPromotion(databases, { node, promotes, settings, nodesBeyondPartition });
   if (forecast === null) return null;
   if (forecast.splitBrainWarning !== null) return forecast.splitBrainWarning;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { buildVerdictInput, notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
-import { partitionFaults, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
+import { linkFaultBetween, partitionFaults, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { Replica } from '../model/replica.ts';
 import type { LabEvent } from '../model/event.ts';
@@ -9,6 +9,7 @@ import type { Warning } from '../model/warning.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import type { VerdictInput } from '../verdict/verdict-types.ts';
 import type { Remedy } from '../verdict/remedy.ts';
+import { listRepairs } from '../verdict/repairs.ts';
 import { computeVerdict } from '../verdict/verdict.ts';
 import { describeRepairCost, listPromotionsBeyondCut } from './cost.ts';
 import { analyseFaults, formatFaultsTitle } from './faults.ts';
@@ -204,6 +205,25 @@ test('a promotion is a risky way if the primary is cut off, and none if a standb
   expect(ways).toEqual([{ do: 'action', action: 'promote', node: 'node-2' }]);
   expect(ways.map((way) => describeRepairCost(lab, way, actions))).toEqual([expect.stringContaining('split')]);
   expect(listPromotionsBeyondCut(cutOff(3, [1, 2]), actions)).toEqual([]);
+});
+
+test.for([
+  ['one cut link', linkFaultBetween(1, 2), false, false],
+  ['a partition', partitionFaults([1], [2, 3]), true, true],
+  ['a partition of one port', partitionFaults([1], [2, 3], { port: 6641 }), false, true],
+] as const)('a promotion only splits the lab if no login reaches the primary: %s', ([, faults, splits, inSummary]) => {
+  const actions = [{ id: 'promote', promotes: { ends: ['responding'] } }] as unknown as ActionInfo[];
+  const promote = { do: 'action', action: 'promote', node: 'node-2' } as const;
+  const warnings: Warning[] = [{ code: 'replica/crashing', message: '', node: 'node-3', remedies: [promote] }];
+  const database = { ...activeBackup(['active', 'backup', 'backup']), ports: { peers: 6641, clients: 6641 } };
+  const view = { ...buildViewWithLinkFaults([database], faults), warnings };
+  const listWarnsOfSplit = (lab: VerdictInput) => [
+    describeRepairCost(lab, promote, actions) !== null,
+    listRepairs(lab, actions).some((remedy) => remedy.do === 'action' && remedy.caution !== undefined),
+  ];
+  expect(listWarnsOfSplit(view)).toEqual([splits, splits]);
+  const { state, nodes, databases } = view;
+  expect(listWarnsOfSplit({ state, nodes, databases, warnings })).toEqual([inSummary, inSummary]);
 });
 
 test('the cost of a promotion says how its copy compares with the others', () => {

@@ -231,7 +231,7 @@ test('asks before a promotion that leaves a primary beyond a cut', () => {
       { id: 'other' },
       { id: 'promote', promotes: { ends: ['responding'] } },
     ]);
-  expect([...promoting({}), ...promoting({ cutFrom: ['node-1'] })]).toEqual([
+  expect([...promoting({}), ...promoting({ cutFrom: ['node-1', 'node-3'] })]).toEqual([
     'do a promote node-2',
     'do a promote node-2?',
   ]);

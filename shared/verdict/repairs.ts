@@ -2,6 +2,7 @@ import { hasElections } from '../model/replication.ts';
 import type { DatabaseView } from '../model/database.ts';
 import { findFencing } from '../model/fencing.ts';
 import type { Replica } from '../model/replica.ts';
+import { listNodesBeyondCut } from './beyond-cut.ts';
 import { getQuorum } from './quorum.ts';
 import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
 import { formatRemedyCommand, getRemedyKey, isNodeRemoval, type Remedy } from './remedy.ts';
@@ -151,9 +152,7 @@ function findPromotionCaution(
 ): string | null {
   const promotes = actions.find(({ id }) => id === action)?.promotes;
   if (promotes === undefined) return null;
-  const nodesBeyondPartition = lab.databases.flatMap(
-    ({ replicas }) => replicas.find((replica) => replica.node === node)?.cutFrom ?? [],
-  );
+  const nodesBeyondPartition = listNodesBeyondCut(lab, node);
   return (
     forecastPromotion(lab.databases, { node, promotes, settings, nodesBeyondPartition })?.splitBrainWarning ?? null
   );

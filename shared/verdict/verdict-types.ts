@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../model/database.ts';
 import type { LabState, SnapshotPause } from '../model/lab.ts';
+import type { NetworkView } from '../model/lab-network.ts';
 import type { NodeState } from '../model/node.ts';
 import type { Warning } from '../model/warning.ts';
 import type { SeverityColour, StripCell } from './strip-cell.ts';
@@ -61,6 +62,8 @@ export interface VerdictInput {
     /** The result of polling the node. Missing in a LabSummary. */
     readonly answers?: { readonly answers: boolean; readonly asking?: true };
   }[];
+  /** Missing in a LabSummary. */
+  readonly networks?: readonly Pick<NetworkView, 'name' | 'role' | 'links'>[];
   readonly databases: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
   /** Set while some checks that could lower the margin are still running. */
