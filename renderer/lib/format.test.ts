@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { formatElapsed } from '../../shared/verdict/strip-cell.ts';
 import {
   appendTime,
+  formatObservedDuration,
   formatTimeAgo,
   formatCountWithNoun,
   formatMemorySize,
@@ -24,6 +26,28 @@ test('ages have one unit and few digits', () => {
 
 test('short durations have two decimals', () => {
   expect([380, 12_400, 125_000].map(formatPreciseDuration)).toEqual(['0.38 s', '12.4 s', '2 min 5 s']);
+});
+
+test.for(
+  [formatPreciseDuration, formatObservedDuration, formatRoughDuration, formatElapsed].map(
+    (one) => [one.name, one] as const,
+  ),
+)('%s never goes back where its format changes, and has one text for each value', ([, format]) => {
+  const secondsPerUnit: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600, day: 86_400 };
+  const toSeconds = (text: string) =>
+    [...text.matchAll(/([\d.]+) (s|min|h|day)/g)].reduce(
+      (sum, [, number, unit = '']) => sum + Number(number) * (secondsPerUnit[unit] ?? NaN),
+      0,
+    );
+  const times = [10, 60, 120, 3600, 84_600].flatMap((seconds) =>
+    Array.from({ length: 1000 }, (_, index) => seconds * 1000 - 1000 + 2 * index),
+  );
+  const texts = [...new Set(times.map(format))];
+  expect(texts.filter((text, index) => index > 0 && toSeconds(text) <= toSeconds(texts[index - 1]!))).toEqual([]);
+});
+
+test('a size that rounds up to the next format is written in it', () => {
+  expect([1023.7, 10_230].map(formatMemorySize)).toEqual(['1.0 GiB', '10 GiB']);
 });
 
 test('counts and sizes read as English', () => {

@@ -14,12 +14,15 @@ export function formatPreciseDuration(ms: number): string {
   const seconds = Math.max(0, ms) / 1000;
   if (seconds < 9.995) return `${seconds.toFixed(2)} s`;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
-  return `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
+  const wholeSeconds = Math.round(seconds);
+  return `${Math.floor(wholeSeconds / 60)} min ${wholeSeconds % 60} s`;
 }
 
 /** Formats how long something was observed, with seconds up to one hour, e.g. `4.1 s`, `1 min 18 s`, `2 h`. */
-export const formatObservedDuration = (ms: number): string =>
-  ms >= 60_000 && ms < 3_600_000 ? formatPreciseDuration(ms) : formatRoughDuration(ms);
+export function formatObservedDuration(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  return seconds >= 60 && seconds < 3600 ? formatPreciseDuration(seconds * 1000) : formatRoughDuration(ms);
+}
 
 /** Formats the local time of day, e.g. `12:18:07`. */
 export function formatTimeOfDay(at: number): string {
@@ -41,9 +44,9 @@ export function formatCountWithNoun(number: number, singular: string, plural = `
 
 /** Formats an amount of memory, e.g. `256 MiB`, `1.5 GiB`. */
 export function formatMemorySize(mib: number): string {
-  if (mib < 1024) return `${Math.round(mib)} MiB`;
+  if (mib < 1023.5) return `${Math.round(mib)} MiB`;
   const gib = mib / 1024;
-  return `${gib < 10 && gib % 1 !== 0 ? gib.toFixed(1) : Math.round(gib)} GiB`;
+  return `${gib < 9.95 && gib % 1 !== 0 ? gib.toFixed(1) : Math.round(gib)} GiB`;
 }
 
 /** Capitalises the first letter, e.g. for a heading. */

@@ -150,8 +150,8 @@ function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): st
 
 /** Formats a duration, e.g. `0.94 s`, `12 s`, `3 min`. */
 export function formatElapsed(ms: number): string {
-  if (ms < 10_000) return `${(Math.max(0, ms) / 1000).toFixed(2)} s`;
-  return ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
+  if (ms < 9995) return `${(Math.max(0, ms) / 1000).toFixed(2)} s`;
+  return ms < 119_500 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
 /**

@@ -250,7 +250,7 @@ test('quorumWords uses singular and plural', () => {
 });
 
 test('seconds formats a duration', () => {
-  expect([940, 9_999, 12_400, 200_000].map(formatElapsed)).toEqual(['0.94 s', '10.00 s', '12 s', '3 min']);
+  expect([940, 9_999, 12_400, 200_000].map(formatElapsed)).toEqual(['0.94 s', '10 s', '12 s', '3 min']);
 });
 
 describe('the verdict with a load balancer', () => {
