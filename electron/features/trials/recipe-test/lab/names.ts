@@ -18,7 +18,7 @@ export async function reserveTestLabNames(): Promise<TestLabNames> {
 
 /**
  * Removes the labs and snapshots of this user's recipe tests that are not running any more, because they were killed or
- * kept their labs.
+ * kept their labs. Tests with another state folder keep theirs.
  */
 export async function removeAbandonedLabs(backend: RecipeTestBackend, note: (text: string) => void): Promise<void> {
   const [{ nodes, networks }, snapshots] = await Promise.all([
