@@ -63,9 +63,11 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await expect(start).toBeDisabled();
   await sheet.getByLabel('Command', { exact: true }).fill('npm test');
   await sheet.getByLabel('Ready after').fill('connected');
-  await sheet.getByLabel('More variables').fill("GREETING='a b'");
+  await sheet.getByLabel('More variables').fill("GREETING='a b' PGHOST=");
   await sheet.getByLabel('Time to get ready').fill('5m');
-  await expect(sheet).toContainText('--during split-brain --ready connected --timeout 300s -- npm test');
+  await expect(sheet).toContainText(
+    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s -- npm test',
+  );
   await expect(sheet).toContainText('What your application writes meanwhile can be lost');
   await expectAccessible(page, 'the form of an application');
   const lines = hangingApplication.lines.slice(0, 22);
@@ -75,7 +77,12 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await expect
     .poll(() => server.calls.find((call) => call.name === 'lab.experiment')?.input)
     .toMatchObject({
-      application: { image: 'shop-tests', command: ['npm', 'test'], ready: 'connected', variables: ['GREETING=a b'] },
+      application: {
+        image: 'shop-tests',
+        command: ['npm', 'test'],
+        ready: 'connected',
+        variables: ['GREETING=a b', 'PGHOST='],
+      },
     });
   await expect(page.getByRole('list', { name: 'latest lines' })).toContainText('20 orders are stored');
   server.run(experimentRun('done', report));

@@ -68,12 +68,12 @@ export async function readRunOptions(
 
 /** Adds the value from this process's environment to a name, which keeps a secret off the command line. */
 function completeVariable(text: string): string {
-  if (!/^[A-Za-z_]\w*$/.test(text)) return text;
+  if (!/^[A-Za-z_][\w.-]*$/.test(text)) return text;
   const value = process.env[text];
   if (value !== undefined) return `${text}=${value}`;
   throw new LabError('input/unknown', `The variable ${text} is not set.`, {
     field: 'env',
-    fix: `\`--env ${text}=VALUE\``,
+    fix: `Export it in your shell, or write \`--env ${text}=VALUE\`.`,
   });
 }
 

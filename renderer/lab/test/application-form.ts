@@ -82,7 +82,10 @@ export function parseApplicationForm({
   return { request, errors };
 }
 
-/** Returns the arguments of the `quorate run` that starts the same experiment. */
+/**
+ * Returns the arguments of the `quorate run` that starts the same experiment. A variable's value may be a secret, so it
+ * is left out, and the command takes it from the user's shell.
+ */
 export function formatRunArguments(
   lab: string,
   { image, command, mounts = [], variables = [], ready, timeoutSeconds }: ApplicationRequest,
@@ -91,7 +94,7 @@ export function formatRunArguments(
   return [
     ...['run', lab, '--image', image],
     ...mounts.flatMap((folder) => ['--mount', folder]),
-    ...variables.flatMap((variable) => ['--env', variable]),
+    ...variables.flatMap((variable) => ['--env', variable.replace(/=.+/s, '')]),
     ...experimentArguments,
     ...(ready === undefined ? [] : ['--ready', ready]),
     ...(timeoutSeconds === undefined ? [] : ['--timeout', `${timeoutSeconds}s`]),
