@@ -16,7 +16,7 @@ export const applicationRequest = v.strictObject({
   command: list(v.string()),
   name: v.exactOptional(text(200)),
   zone: v.exactOptional(text(200)),
-  /** Each as `FOLDER[:PATH][:ro]`. */
+  /** Each as `FOLDER[:PATH][:OPTION,…]`. */
   mounts: v.exactOptional(list(text(8192))),
   /** Each as `NAME=VALUE`. */
   variables: v.exactOptional(list(v.string())),

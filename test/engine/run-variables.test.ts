@@ -87,6 +87,9 @@ test('a client of etcd gets the certificates and the password that a user has se
   expect(await runClient(write, '--env', 'ETCDCTL_USER=root:se:cret', '--env', 'ETCDCTL_PASSWORD=')).toMatchObject(
     success,
   );
+  // etcdctl exits if an option's variable exists, even with an empty value.
+  const withOption = 'etcdctl --endpoints "https://$QUORATE_ADDRESSES:2379" get key';
+  expect(await runClient(withOption, '--env', 'ETCDCTL_ENDPOINTS=')).toMatchObject(success);
 });
 
 test("the manual's example of a recipe folder gives a URL at which NATS responds", options, async () => {

@@ -24,7 +24,7 @@ describe('the variables that a recipe folder prints', () => {
 });
 
 describe('a folder to mount', () => {
-  it('is told from its path and mode, also on Windows', () => {
+  it('is told from its path and options, also on Windows', () => {
     const name = fc.string({ unit: 'grapheme', minLength: 1 }).filter((text) => !text.includes(':'));
     const folder = fc.tuple(fc.constantFrom('./', '/', 'C:\\', 'd:/'), name).map((parts) => parts.join(''));
     const path = fc.option(
@@ -32,10 +32,10 @@ describe('a folder to mount', () => {
       { nil: undefined },
     );
     const check = (mount: ReturnType<typeof parseMount>) => {
-      const text = [mount.folder, mount.path, mount.isReadOnly ? 'ro' : undefined].filter(Boolean).join(':');
+      const text = [mount.folder, mount.path, mount.options.join()].filter(Boolean).join(':');
       expect(parseMount(text)).toEqual(mount);
     };
-    fc.assert(fc.property(fc.record({ folder, path, isReadOnly: fc.boolean() }), check), runs);
+    fc.assert(fc.property(fc.record({ folder, path, options: fc.subarray(['ro', 'z', 'cached']) }), check), runs);
   });
 });
 

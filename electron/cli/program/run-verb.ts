@@ -24,7 +24,12 @@ export function addRunVerb(program: Command, runner: CommandRunner): void {
         'mount a folder at /work and start there, or write FOLDER:PATH or FOLDER:PATH:ro',
       ),
     )
-    .addOption(repeatableOption('--env <name=value>', 'set a variable; a name alone passes on its value here'))
+    .addOption(
+      repeatableOption(
+        '--env <name=value>',
+        "set a variable; a name alone passes on its value here; NAME= removes one of Quorate's",
+      ),
+    )
     .option('--zone <zone>', 'put it into this zone of the lab')
     .option('--during <experiment>', 'run this built-in experiment or file meanwhile')
     .option('--seed <number>', 'instead of --during, choose the faults at random')

@@ -13,7 +13,7 @@ import { listLinkFaultsOfResources } from '../../engines/links.ts';
 import { withProcessLock } from '../../lib/state/process-lock.mjs';
 import { readClientAccess, type ApplicationLab } from './client-access.ts';
 import { chooseClientAddresses, chooseClientName, listZoneMembers } from './placement.ts';
-import { readApplicationRequest } from './read-request.ts';
+import { mergeVariables, readApplicationRequest } from './read-request.ts';
 
 /** The services that a client node needs. `engine` is that of its lab. */
 export type ClientDependencies = Pick<RunsDeps, 'engine' | 'labs' | 'images' | 'recipes'>;
@@ -56,7 +56,7 @@ export async function planClientNode(
     ...requested,
     lab: labName,
     node,
-    environment: { ...variables, ...requested.environment },
+    environment: mergeVariables(variables ?? {}, requested.environment),
     files,
     ...(proxy && { proxy: { ...proxy, image: await images.ensure(recipe.image, () => undefined, signal, engine) } }),
     labels: buildZoneLabel(request.zone),

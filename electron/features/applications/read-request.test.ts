@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createReadyTest, readApplicationRequest } from './read-request.ts';
+import { createReadyTest, mergeVariables, readApplicationRequest } from './read-request.ts';
 
 const folder = import.meta.dirname;
 const read = (changes: object) => readApplicationRequest({ image: 'shop:1.2', command: [], ...changes });
@@ -27,8 +27,32 @@ test.each([
   await expect(read(changes)).rejects.toMatchObject({ field });
 });
 
-test('names a relative path in the container as the mistake', async () => {
-  await expect(read({ mounts: [`${folder}:data`] })).rejects.toThrow('must begin with a slash');
+test.each([
+  [':/work:z', '/work', false],
+  [':/data:ro,Z', '/data', true],
+  [':/data:rw,cached', '/data', false],
+  [':z,ro', '/work', true],
+])("accepts Docker's options in %s", async (suffix, path, isReadOnly) => {
+  expect((await read({ mounts: [folder + suffix] })).mounts).toEqual([{ folder, path, isReadOnly }]);
+});
+
+test.each([
+  [':data', 'must begin with a slash'],
+  [':data:z', 'must begin with a slash'],
+  [':/data:readonly', 'the option "readonly" is not supported'],
+  [':/data:', 'the option "" is not supported'],
+  [':/data:ro,rshared', 'the option "rshared" is not supported'],
+  [':U', 'the option "U" is not supported'],
+  [':/data:ro,rw', 'contradict'],
+  [':/data:ro:z', 'too many colons'],
+  ['/absent:/data:z', 'There is no folder'],
+])('names the mistake in the mount %s', async (suffix, message) => {
+  await expect(read({ mounts: [folder + suffix] })).rejects.toThrow(message);
+});
+
+test('an empty value removes a variable of Quorate, and blanks any other', () => {
+  const merged = mergeVariables({ KEPT: '', CHANGED: 'a', REMOVED: 'a' }, { CHANGED: 'b', REMOVED: '', OWN: '' });
+  expect(merged).toStrictEqual({ KEPT: '', CHANGED: 'b', OWN: '' });
 });
 
 test('the ready line contains the text, or matches it as a regular expression', () => {

@@ -52,17 +52,39 @@ function checkName(name: string): void {
   });
 }
 
-/** Parses `FOLDER[:PATH][:ro]`. The colon of a drive on Windows, as in `C:/src`, belongs to the folder. */
-export function parseMount(text: string): { folder: string; path: string | undefined; isReadOnly: boolean } {
-  const [, folder = '', path, mode] = /^((?:[A-Za-z]:(?=[\\/].*))?.*?)(?::(\/[^:]*))?(?::(ro|rw))?$/s.exec(text) ?? [];
-  return { folder, path, isReadOnly: mode === 'ro' };
+/**
+ * The options of `docker run --volume` that need no action (`volume/mounts/linux_parser.go` of Moby): a client with
+ * mounts has no SELinux label, Docker ignores the consistency modes, and no mount is propagated anyway.
+ */
+const harmlessMountOptions = ['z', 'Z', 'cached', 'delegated', 'consistent', 'private', 'rprivate'];
+const supportedMountOptions = ['ro', 'rw', ...harmlessMountOptions];
+/** The other options of Docker and Podman. They are only known so that the error can name them. */
+const unsupportedMountOptions = ['shared', 'rshared', 'slave', 'rslave', 'nocopy', 'U', 'O'];
+
+/**
+ * Parses `FOLDER[:PATH][:OPTION,…]`. The colon of a drive on Windows, as in `C:/src`, belongs to the folder. Without a
+ * path, so does a last part that has no known option.
+ */
+export function parseMount(text: string): { folder: string; path: string | undefined; options: readonly string[] } {
+  const [, folder = '', path, suffix] = /^((?:[A-Za-z]:(?=[\\/]))?.*?)(?::(\/[^:]*))?(?::([^:/]*))?$/s.exec(text) ?? [];
+  const options = suffix?.split(',') ?? [];
+  const isKnown = (option: string) => [...supportedMountOptions, ...unsupportedMountOptions].includes(option);
+  return path !== undefined || options.some(isKnown) ? { folder, path, options } : { folder: text, path, options: [] };
 }
 
 async function readMount(text: string): Promise<ClientMount> {
-  const { folder: typedFolder, path = defaultMountPath, isReadOnly } = parseMount(text);
+  const { folder: typedFolder, path = defaultMountPath, options: mountOptions } = parseMount(text);
+  const options = { field: 'mount', fix: 'Write `FOLDER`, `FOLDER:/PATH` or `FOLDER:/PATH:ro`.' };
+  const unsupported = mountOptions.find((option) => !supportedMountOptions.includes(option));
+  if (unsupported !== undefined)
+    throw new LabError('input/invalid', `In "${text}", the option "${unsupported}" is not supported.`, options);
+  const isReadOnly = mountOptions.includes('ro');
+  if (isReadOnly && mountOptions.includes('rw'))
+    throw new LabError('input/invalid', `In "${text}", the options ro and rw contradict each other.`, options);
   const folder = resolve(typedFolder);
   const stats = typedFolder === '' ? null : await stat(folder).catch(() => null);
-  const options = { field: 'mount', fix: 'Write `FOLDER`, `FOLDER:/PATH` or `FOLDER:/PATH:ro`.' };
+  if (stats === null && /..:\//.test(typedFolder))
+    throw new LabError('input/invalid', `"${text}" has too many colons. Commas separate options: ro,z.`, options);
   if (stats === null && /..:/.test(typedFolder))
     throw new LabError('input/invalid', `In "${text}", the path in the container must begin with a slash.`, options);
   if (stats === null) throw new LabError('input/unknown', `There is no folder "${typedFolder}".`, options);
@@ -77,6 +99,18 @@ function parseVariable(text: string, index: number): readonly [string, string] {
   const [, name, value = ''] = /^([^\s=\0]+)=([^\0]*)$/.exec(text) ?? [];
   if (name !== undefined) return [name, value];
   throw new LabError('input/invalid', `Variable ${index + 1} does not have the form NAME=VALUE.`, { field: 'env' });
+}
+
+/**
+ * Adds the user's variables to Quorate's. An empty value removes Quorate's variable, because some programs, such as
+ * etcdctl, refuse an option whose variable exists. Any other empty variable is set, which blanks that of the image.
+ */
+export function mergeVariables(
+  provided: ClientSpec['environment'],
+  requested: ClientSpec['environment'],
+): ClientSpec['environment'] {
+  const isRemoved = (name: string) => requested[name] === '' && Object.hasOwn(provided, name);
+  return Object.fromEntries(Object.entries({ ...provided, ...requested }).filter(([name]) => !isRemoved(name)));
 }
 
 /** Returns the test for the line by which an application says that it is ready: it contains the text, or matches it. */
