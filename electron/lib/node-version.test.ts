@@ -63,3 +63,9 @@ it.for(['electron/setup/check-node.mjs', 'electron/lib/node-version.mjs', 'dist/
     expect(await compile('node12.20')).toBe(await compile('esnext'));
   },
 );
+
+it('checks Node in a process of its own before the scripts of a new user, which Node 12 to 16 cannot load', () => {
+  const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
+  for (const name of ['prestart', 'pretest', 'prepare'])
+    expect(scripts[name]).toMatch(/^node electron\/setup\/check-node\.mjs/);
+});
