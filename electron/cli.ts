@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 import { join } from 'node:path';
 import { getCodeCachePath, runWithCodeCache } from './cli/process/code-cache.ts';
-import { checkNode } from './lib/node-version.mjs';
+import { checkNodeForCommand } from './lib/node-version.mjs';
 
-checkNode();
+checkNodeForCommand();
 
 /**
  * The entry point of the `quorate` command. Runs the bundled command line, `cli.cjs`, with V8's code cache for these

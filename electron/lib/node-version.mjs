@@ -1,29 +1,33 @@
 // This file is JavaScript in the syntax of Node 12, because it has to tell an old Node that it is too old.
 
-/**
- * The older versions of Node that all locked packages support, as in `engines` of package.json. Each entry reaches to
- * the end of its major version.
- */
-const supportedSeries = [
-  { major: 20, fromMinor: 19 },
-  { major: 22, fromMinor: 13 },
-];
-/** From this major version on, every version is supported. */
-const firstOpenMajor = 24;
-
-/** Whether Quorate runs on a version of Node. @param {string} version e.g. `22.11.0` */
-export function isSupportedNode(version) {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  return major >= firstOpenMajor || supportedSeries.some((one) => one.major === major && minor >= one.fromMinor);
+/** @param {string} version e.g. `22.11.0` @param {number} major @param {number} minor */
+function isAtLeast(version, major, minor) {
+  const [ownMajor = 0, ownMinor = 0] = version.split('.').map(Number);
+  return ownMajor > major || (ownMajor === major && ownMinor >= minor);
 }
 
-/** Ends the process with an explanation and the exit code 1 if Quorate does not run on this version of Node. */
-export function checkNode() {
-  if (isSupportedNode(process.versions.node)) return;
-  const series = supportedSeries.map(({ major, fromMinor }) => `${major} (from ${major}.${fromMinor})`).join(', ');
+/**
+ * Whether a version of Node can install and build Quorate, as in `engines` of package.json. For any other, npm silently
+ * skips the native parts of the build tools, and Electron's installer cannot load.
+ * @param {string} version
+ */
+export const canBuildQuorate = (version) =>
+  isAtLeast(version, 22, 12) || (version.startsWith('20.') && isAtLeast(version, 20, 19));
+
+/** Ends the process with an explanation and the exit code 1 if this version of Node cannot build Quorate. */
+export function checkNodeForSetup() {
+  if (!canBuildQuorate(process.versions.node)) refuse('20 (from 20.19), or 22.12 or later');
+}
+
+/** The same for the built command line, which needs none of the build tools. */
+export function checkNodeForCommand() {
+  if (!isAtLeast(process.versions.node, 20, 19)) refuse('20.19 or later');
+}
+
+/** @param {string} versions */
+function refuse(versions) {
   process.stderr.write(
-    `Quorate needs Node ${series}, or ${firstOpenMajor} and later. This is ${process.versions.node}.\n` +
-      '→ Install the newest LTS release of Node.\n',
+    `Quorate needs Node ${versions}. This is ${process.versions.node}.\n→ Install the newest LTS release of Node.\n`,
   );
   process.exit(1);
 }

@@ -4,10 +4,12 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { transform } from 'esbuild';
 import { expect, it } from 'vitest';
-import { isSupportedNode } from './node-version.mjs';
+import { canBuildQuorate } from './node-version.mjs';
 import { packageRoot } from './package-root.ts';
 
 interface Manifest {
+  /** Set for a native package, which npm only installs if the system and `engines` fit. */
+  readonly os?: readonly string[];
   readonly engines?: { readonly node?: string };
 }
 
@@ -23,15 +25,9 @@ const versions = range(40).flatMap((major) => range(40).map((minor) => `${major}
 const listSatisfying = (ranges: readonly (string | undefined)[]) =>
   versions.filter((version) => ranges.every((one = '*') => satisfies(version, one)));
 
-/** Electron's tools ask for 22.12, which can `require` an ES module. So can 20.19, and npm installs them anyway. */
-const electronTools =
-  /^node_modules\/(electron|node-abi|@electron\/(fuses|get|rebuild)|@electron-internal\/extract-zip)$/;
-
-it('accepts exactly the versions of Node that package.json names, and that every locked package supports', () => {
-  const accepted = versions.filter(isSupportedNode);
-  const needs = Object.entries(packages)
-    .filter(([path]) => path !== '')
-    .map(([path, { engines }]) => (electronTools.test(path) ? `^20.19 || ${engines?.node}` : engines?.node));
+it('accepts exactly the versions of Node that package.json names, and for which npm skips no native package', () => {
+  const accepted = versions.filter(canBuildQuorate);
+  const needs = Object.values(packages).flatMap(({ os, engines }) => (os === undefined ? [] : [engines?.node]));
   expect(accepted).toEqual(listSatisfying([...new Set(needs)]));
   for (const { engines } of [JSON.parse(read('package.json')) as Manifest, packages[''] ?? {}])
     expect(accepted).toEqual(listSatisfying([engines?.node]));
@@ -51,8 +47,16 @@ it.for([
   const options = { cwd: packageRoot, encoding: 'utf8', timeout: 60_000 } as const;
   expect(spawnSync(process.execPath, [...nodeArgs, script, ...args], options)).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^Quorate needs Node 20 .* This is 18\.19\.0\.\n→ .*\n$/) as string,
+    stderr: expect.stringMatching(/^Quorate needs Node 20.* This is 18\.19\.0\.\n→ .*\n$/) as string,
   });
+});
+
+it('runs the built command line on a Node that cannot build it', ({ skip }) => {
+  skip(!existsSync(join(packageRoot, 'dist/cli.js')), 'the command line is not built');
+  const imitate = `data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '22.11.0' })`;
+  const run = (script: string) =>
+    spawnSync(process.execPath, ['--import', imitate, script, '--version'], { cwd: packageRoot }).status;
+  expect([run('dist/cli.js'), run('electron/setup/quorate.mjs')]).toEqual([0, 1]);
 });
 
 it.for(['electron/setup/check-node.mjs', 'electron/lib/node-version.mjs', 'dist/cli.js'])(

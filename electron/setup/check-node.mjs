@@ -1,4 +1,4 @@
 /** Loading this file checks the version of Node, before the top level of a later module can fail on an old one. */
-import { checkNode } from '../lib/node-version.mjs';
+import { checkNodeForSetup } from '../lib/node-version.mjs';
 
-checkNode();
+checkNodeForSetup();
