@@ -8,7 +8,6 @@ import type { TerminalInfo } from '../../../shared/model/terminal.ts';
 import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalOptionValues } from './terminal-options.svelte.ts';
-import { hasGpu } from './gpu.ts';
 import { isUserInput } from './user-input.ts';
 
 /**
@@ -59,7 +58,6 @@ export class ShellSession {
   #isDisposed = false;
   #queuedInput: string[] = [];
   #pendingCommand: { readonly text: string; readonly expiresAt: number } | null = null;
-  #webglAddon: { dispose(): void } | null = null;
 
   constructor(
     private readonly client: BackendClient,
@@ -133,12 +131,10 @@ export class ShellSession {
     if (this.#isMounted) this.terminal.focus();
   }
 
-  /** Records whether the terminal is visible. Only a visible terminal holds a WebGL context. */
+  /** Records whether the terminal is visible. Output that arrives while it is hidden counts as unseen. */
   setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
     if (isVisible) this.#hasUnseenOutput = false;
-    if (!isVisible) this.#disableWebgl();
-    else if (this.#isMounted) void this.#enableWebgl();
   }
 
   /** Adapts the terminal to the size of its element. */
@@ -251,30 +247,12 @@ export class ShellSession {
     this.client.call('terminal.resize', { terminalId, cols, rows }).catch(() => undefined);
   }
 
-  /** Switches to xterm's WebGL renderer, unless the terminal is hidden or disposed while the renderer loads. */
-  async #enableWebgl(): Promise<void> {
-    if (this.#webglAddon !== null || !hasGpu()) return;
-    const { WebglAddon } = await import('@xterm/addon-webgl');
-    if (this.#isDisposed || !this.#isVisible || this.#webglAddon !== null) return;
-    const addon = new WebglAddon();
-    addon.onContextLoss(() => this.#disableWebgl());
-    this.terminal.loadAddon(addon);
-    this.#webglAddon = addon;
-    this.fit();
-  }
-
-  #disableWebgl(): void {
-    this.#webglAddon?.dispose();
-    this.#webglAddon = null;
-  }
-
   /** Removes the terminal from the page. The shell keeps running in its node. */
   dispose(): void {
     this.#isDisposed = true;
     this.#unsubscribeFromInfo();
     this.#stream?.detach();
     this.#stream = null;
-    this.#disableWebgl();
     this.terminal.dispose();
   }
 }
