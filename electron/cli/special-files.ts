@@ -81,10 +81,3 @@ export async function openSpecialFile(path: Buffer, signal: AbortSignal, onWait:
     close: () => device.close().then(() => null),
   };
 }
-
-/**
- * Returns the reason in an error of `node:fs` without the code and the path: `no space left on device` for
- * `ENOSPC: no space left on device, write`.
- */
-export const describeFsError = (thrown: unknown): string =>
-  (thrown as Error).message.replace(/^[A-Z]+: ([^,]*),.*/s, '$1');

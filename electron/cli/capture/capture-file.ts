@@ -4,8 +4,8 @@ import { access, open, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
 import { LabError } from '../../../shared/errors.ts';
-import { FileDrafts } from '../../lib/files/drafts.ts';
-import { openPipe, describeFsError, type ByteOutput } from '../special-files.ts';
+import { describeFsError, FileDrafts } from '../../lib/files/drafts.ts';
+import { openPipe, type ByteOutput } from '../special-files.ts';
 
 /**
  * Checks that the output file of a capture can be written, and returns a function that opens it. The cases are:

@@ -194,6 +194,13 @@ export const createFsError = (path: Buffer, why: string, code = 'EINVAL'): Error
 export const hasFsErrorCode = (error: unknown, ...codes: readonly string[]): boolean =>
   codes.includes((error as NodeJS.ErrnoException).code ?? '');
 
+/**
+ * Returns the reason in an error of `node:fs` without the code and the path: `no space left on device` for
+ * `ENOSPC: no space left on device, write`.
+ */
+export const describeFsError = (thrown: unknown): string =>
+  (thrown as Error).message.replace(/^[A-Z]+: ([^,]*),.*/s, '$1');
+
 /** Writes all bytes at a position. It loops because a write can be short, e.g. just before the disk is full. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
   for (let offset = 0; offset < bytes.length;)
