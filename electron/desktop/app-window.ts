@@ -1,4 +1,5 @@
-import { BrowserWindow, clipboard, dialog, Menu, Notification, screen } from 'electron';
+import { app, BrowserWindow, clipboard, dialog, Menu, Notification, screen } from 'electron';
+import { dirname, join } from 'node:path';
 import type { DesktopNotice } from '../../shared/model/desktop-notice.ts';
 import { appOrigin } from './app-scheme.ts';
 import type { LogFile } from './log-file.ts';
@@ -31,6 +32,8 @@ export class AppWindow {
   readonly #notices = new Map<DesktopNotice['subject'], DesktopNotice>();
   /** The latest notification of each screen. One that is garbage-collected would no longer report its click. */
   readonly #notifications = new Map<string, Notification>();
+  /** The folder of the file that the user has last chosen to save. */
+  #saveFolder: string | null = null;
 
   constructor(private readonly deps: AppWindowDeps) {}
 
@@ -63,6 +66,18 @@ export class AppWindow {
     });
     return { choice: buttons[response]?.[0] ?? cancelChoice, isChecked: checkboxChecked };
   };
+
+  /** Asks where to save a file, in a dialog over the window. @returns the path, or null if the user cancels */
+  async askWhereToSave(suggestedName: string): Promise<string | null> {
+    const { canceled, filePath } = await dialog.showSaveDialog(this.show(), {
+      title: `Save ${suggestedName}`,
+      defaultPath: join(this.#saveFolder ?? app.getPath('downloads'), suggestedName),
+      properties: ['showOverwriteConfirmation', 'createDirectory'],
+    });
+    if (canceled) return null;
+    this.#saveFolder = dirname(filePath);
+    return filePath;
+  }
 
   /** Shows a notice on the page, in place of any other about its subject. Null only removes that one. */
   setNotice(subject: DesktopNotice['subject'], notice: DesktopNotice | null): void {

@@ -1,17 +1,19 @@
-import { app, ipcMain, MessageChannelMain, protocol, session, type IpcMainEvent, type WebContents } from 'electron';
+import { app, MessageChannelMain, protocol, session, type WebContents } from 'electron';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import type { DesktopAction } from '../../shared/model/desktop-notice.ts';
 import type { WorkChange } from '../backend/work-in-progress.ts';
 import { thisHost } from '../lib/host.ts';
 import { getStateFolder } from '../lib/user-folders.ts';
-import { appOrigin, appScheme, serveAppFile } from './app-scheme.ts';
+import { appScheme, serveAppFile } from './app-scheme.ts';
 import { AppWindow, currentScreen } from './app-window.ts';
 import { BackendProcess } from './backend-process.ts';
 import { BackendSupervisor } from './backend-supervisor.ts';
 import { findDeepLinkArgument, parseDeepLink } from './deep-link.ts';
+import { FileSaves } from './file-saves.ts';
 import { LogFile } from './log-file.ts';
 import { installMenu, restartBackend, saveDiagnostics, type DesktopParts } from './menu-commands.ts';
+import { onPageMessage, serveSaves } from './page-messages.ts';
 import { Preferences } from './preferences.ts';
 import { prepareProfileFolder } from './profile-folder.ts';
 import { Quitting } from './quitting.ts';
@@ -86,16 +88,6 @@ function openDeepLink(deepLink: string | undefined): void {
   else window.show((deepLink === undefined ? null : parseDeepLink(deepLink)) ?? currentScreen);
 }
 
-/**
- * Listens to a message of the page. Only Quorate's own page in the top frame is heard, since the backend controls the
- * container engine, which amounts to root access.
- */
-function onPageMessage(channel: string, listener: (page: WebContents, argument: unknown) => void): void {
-  ipcMain.on(channel, ({ senderFrame: frame, sender }: IpcMainEvent, argument: unknown) => {
-    if (frame !== null && frame.parent === null && frame.origin === appOrigin) listener(sender, argument);
-  });
-}
-
 /** Sets up the app once Electron is ready: permissions, the page's files and messages, the menu and the window. */
 async function start(): Promise<void> {
   log.write('app', `Quorate ${app.getVersion()} is starting on ${process.platform}.`);
@@ -113,6 +105,7 @@ async function start(): Promise<void> {
   onPageMessage('quorate:connect', connectPage);
   onPageMessage('quorate:watch-notices', () => window.sendNotices());
   onPageMessage('quorate:act', (_page, action) => new Map(Object.entries(actions)).get(String(action))?.());
+  serveSaves(new FileSaves((suggestedName) => window.askWhereToSave(suggestedName)));
   installMenu(parts);
   // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
   // be opened.

@@ -1,12 +1,12 @@
 import { app, dialog, Menu, shell } from 'electron';
 import { join } from 'node:path';
 import { toWireError } from '../../shared/errors.ts';
-import { replaceFile } from '../lib/files/drafts.ts';
 import { thisHost } from '../lib/host.ts';
 import type { AppWindow } from './app-window.ts';
 import type { BackendProcess } from './backend-process.ts';
 import type { BackendSupervisor } from './backend-supervisor.ts';
 import { collectDiagnostics } from './diagnostics.ts';
+import { writeChosenFile } from './file-saves.ts';
 import { findPackageWithoutCommand, installCommand, type DesktopPackage } from './install-command.ts';
 import type { LogFile } from './log-file.ts';
 import { buildApplicationMenu } from './menus.ts';
@@ -51,15 +51,11 @@ export function restartBackend({ backend, window }: DesktopParts): void {
   if (backend.allowRestart()) window.setNotice('backend', null);
 }
 
-/** Asks for a file, and writes the diagnostics into it. */
+/** Asks for a file, writes the diagnostics into it, and says whether that has worked. */
 export async function saveDiagnostics({ window, backend, log, stateFolder }: DesktopParts): Promise<void> {
   try {
-    const { canceled, filePath } = await dialog.showSaveDialog(window.show(), {
-      title: 'Save Diagnostics',
-      defaultPath: join(app.getPath('downloads'), `quorate-diagnostics-${new Date().toISOString().slice(0, 10)}.txt`),
-      properties: ['showOverwriteConfirmation', 'createDirectory'],
-    });
-    if (canceled) return;
+    const path = await window.askWhereToSave(`quorate-diagnostics-${new Date().toISOString().slice(0, 10)}.txt`);
+    if (path === null) return;
     const text = await collectDiagnostics({
       appVersion: app.getVersion(),
       isPackaged: app.isPackaged,
@@ -67,8 +63,19 @@ export async function saveDiagnostics({ window, backend, log, stateFolder }: Des
       work: backend.work,
       logPaths: [log.previousPath, log.path, join(stateFolder, 'jobs.log')],
     });
-    await replaceFile(filePath, text, 0o600);
-    shell.showItemInFolder(filePath);
+    const failure = await writeChosenFile(path, text);
+    if (failure !== null) throw new Error(failure);
+    const { choice } = await window.ask({
+      type: 'info',
+      message: 'The diagnostics were saved.',
+      detail: `Names of labs, hosts and folders are not masked, so read ${path} before you share it.`,
+      buttons: [
+        ['show', 'Show File'],
+        ['close', 'Close'],
+      ],
+      cancelChoice: 'close',
+    });
+    if (choice === 'show') shell.showItemInFolder(path);
   } catch (error) {
     await reportFailure(window, 'The diagnostics were not saved.', error);
   }

@@ -1,4 +1,5 @@
 import { contextBridge, ipcRenderer, webUtils } from 'electron';
+import type { DesktopSaving } from '../../shared/model/desktop-save.ts';
 
 /** The parts of the DOM that are used here, since this folder is compiled without DOM types. */
 declare const window: { postMessage(message: unknown, origin: string, ports: readonly unknown[]): void };
@@ -24,4 +25,10 @@ contextBridge.exposeInMainWorld('quorate', {
   onManualRequested: (listener: () => void) => void ipcRenderer.on('quorate:manual', () => listener()),
   act: (action: string) => ipcRenderer.send('quorate:act', action),
   pathOf: (file: Parameters<typeof webUtils.getPathForFile>[0]) => webUtils.getPathForFile(file),
+  saving: {
+    choose: (suggestedName) => ipcRenderer.invoke('quorate:save-choose', suggestedName),
+    append: (id, base64) => ipcRenderer.invoke('quorate:save-append', id, base64),
+    finish: (id) => ipcRenderer.invoke('quorate:save-finish', id),
+    discard: (id) => ipcRenderer.invoke('quorate:save-discard', id),
+  } satisfies DesktopSaving,
 });

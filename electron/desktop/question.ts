@@ -1,6 +1,6 @@
 /** A question to the user, which the desktop app shows in a dialog of the system. */
 export interface Question<Choice extends string> {
-  readonly type: 'question' | 'warning' | 'error';
+  readonly type: 'info' | 'question' | 'warning' | 'error';
   readonly message: string;
   readonly detail: string;
   /** The label of each button, in order. The first one is the default. */

@@ -1,7 +1,7 @@
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { formatDataCounts, type SavedData } from '../../shared/model/data.ts';
 import { saveLabData } from '../../shared/rpc/transfer-data.ts';
-import { chooseSaveTarget, type SaveTarget } from '../lib/save-stream.ts';
+import { buildSaveToast, chooseSaveTarget, type SaveTarget } from '../lib/save-file.ts';
 import { words } from '../lib/words.ts';
 import { PendingTransfer } from './pending-transfer.svelte.ts';
 
@@ -17,11 +17,18 @@ export class PendingSave extends PendingTransfer {
   /** Ends the wait for the user's choice. Null cancels the save. */
   #resolveTarget: (target: SaveTarget | null) => void = () => undefined;
 
-  /** Runs the whole save, and reports its success in a toast. @returns whether the file was written */
+  /**
+   * Runs the whole save, and reports its success in a toast. After a failure, it can be called again.
+   * @returns whether the file was written
+   */
   async run(): Promise<boolean> {
     const { shell, lab } = this;
     const { signal } = this.#aborter;
     const context = this.createContext(signal);
+    this.stage = 'dumping';
+    this.contents = null;
+    this.error = null;
+    this.progressMessage = '';
     try {
       await saveLabData(context, lab, async (parts, contents) => {
         signal.throwIfAborted();
@@ -33,8 +40,7 @@ export class PendingSave extends PendingTransfer {
         this.progressMessage = '';
         await target.write(parts);
         shell.toasts.show({
-          mark: 'ok',
-          title: target.isDownload ? words.common.downloadStarted(target.name) : words.data.saved(lab, target.name),
+          ...buildSaveToast(target, words.data.saved(lab, target.name)),
           note: formatDataCounts(contents.has),
         });
       });
@@ -46,7 +52,7 @@ export class PendingSave extends PendingTransfer {
     }
   }
 
-  /** Asks where to save the file. Only works right after a click or a key press. */
+  /** Asks where to save the file. After a cancelled dialog, the dump is kept for another choice. */
   async chooseFile(): Promise<void> {
     // The extension names no format, because each product has its own.
     const target = await this.shell.awaitOrShowError(chooseSaveTarget(this.shell, `${this.lab}.backup`));

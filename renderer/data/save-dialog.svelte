@@ -23,9 +23,13 @@
   const shell = getShell();
   const save = untrack(() => new PendingSave(shell, lab));
 
-  onMount(() => {
+  function run(): void {
     const close = onClose;
     void save.run().then((isSaved) => isSaved && close());
+  }
+
+  onMount(() => {
+    run();
     return () => save.cancel();
   });
 </script>
@@ -54,11 +58,11 @@
   {#snippet buttons()}
     <Button
       kind="primary"
-      disabled={save.stage === 'dumping' || save.stage === 'failed'}
+      disabled={save.stage === 'dumping'}
       busy={save.stage === 'writing'}
-      onclick={() => void save.chooseFile()}
+      onclick={() => (save.stage === 'failed' ? run() : void save.chooseFile())}
     >
-      {dataWords.saveAs}
+      {save.stage === 'failed' ? dataWords.saveAgain : dataWords.saveAs}
     </Button>
   {/snippet}
 </TaskDialog>

@@ -1,6 +1,6 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import { countDecodedBytes } from '../../shared/rpc/transfer-data.ts';
-import { chooseSaveTarget } from '../lib/save-stream.ts';
+import { buildSaveToast, chooseSaveTarget } from '../lib/save-file.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
@@ -40,10 +40,8 @@ export class DownloadState {
         this.totalBytes = bytes;
         const remarks: string[] = [];
         await target.write(this.#readParts(id, remarks));
-        const { name, isDownload } = target;
-        const title = isDownload ? words.common.downloadStarted(name) : words.download.copied(path, node, name);
-        if (remarks.length > 0) this.inexactCopy = { fileName: name, remarks };
-        else shell.toasts.show({ mark: 'ok', title });
+        if (remarks.length > 0) this.inexactCopy = { fileName: target.name, remarks };
+        else shell.toasts.show(buildSaveToast(target, words.download.copied(path, node, target.name)));
         return remarks.length === 0;
       } finally {
         // If the backend cannot be reached, it ends the download by itself.

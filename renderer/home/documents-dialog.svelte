@@ -7,7 +7,7 @@
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
-  import { saveAsDownload } from '../lib/save-as-file.ts';
+  import { saveFile } from '../lib/save-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -116,7 +116,7 @@
       {@const loadedDocuments = labDocuments}
       <Button
         icon={Download}
-        onclick={() => saveAsDownload(getFileName(selectedDocument), selectedDocument.text, 'application/yaml')}
+        onclick={() => void saveFile(shell, getFileName(selectedDocument), selectedDocument.text)}
       >
         {words.documents.save}
       </Button>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import { saveAsDownload } from '../lib/save-as-file.ts';
+  import { saveFile } from '../lib/save-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -39,7 +39,7 @@
     <Button onclick={onClose}>{words.common.close}</Button>
     {#if script !== null}
       {@const text = script}
-      <Button icon={Download} onclick={() => saveAsDownload(`${lab}.sh`, text, 'text/x-shellscript')}>
+      <Button icon={Download} onclick={() => void saveFile(shell, `${lab}.sh`, text)}>
         {words.script.save}
       </Button>
       <CopyButton {text} showsLabel small={false} />

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import { trackLatestResponse } from '../lib/latest-response.svelte.ts';
-  import { saveAsDownload } from '../lib/save-as-file.ts';
+  import { saveFile } from '../lib/save-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -36,11 +36,7 @@
     {#if exported.value !== null}
       {@const { text } = exported.value}
       <CopyButton {text} showsLabel small={false} />
-      <Button
-        kind="primary"
-        icon={Download}
-        onclick={() => saveAsDownload(`${lab}.quorate.yaml`, text, 'application/yaml')}
-      >
+      <Button kind="primary" icon={Download} onclick={() => void saveFile(shell, `${lab}.quorate.yaml`, text)}>
         {labFileWords.save}
       </Button>
     {/if}

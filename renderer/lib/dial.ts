@@ -1,5 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { DesktopAction, DesktopNotice } from '../../shared/model/desktop-notice.ts';
+import type { DesktopSaving } from '../../shared/model/desktop-save.ts';
 import type { RpcFrame, Transport } from '../../shared/rpc/transport.ts';
 import type { BackendDialer } from './connection.svelte.ts';
 import { words } from './words.ts';
@@ -18,6 +19,7 @@ export interface DesktopBridge {
   onManualRequested(listener: () => void): void;
   /** Performs the action of a notice's button. */
   act(action: DesktopAction): void;
+  readonly saving: DesktopSaving;
 }
 
 declare global {

@@ -51,7 +51,7 @@ export class Shell {
     readonly router: Router,
     readonly theme: Theme,
     /** The desktop app's bridge, or null in a browser. */
-    readonly desktop: Pick<DesktopBridge, 'pathOf'> | null = null,
+    readonly desktop: Pick<DesktopBridge, 'pathOf' | 'saving'> | null = null,
   ) {
     this.stores = new BackendStores(client);
   }

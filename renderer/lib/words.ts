@@ -49,6 +49,8 @@ export const words = {
     showAll: (count: number) => `Show all ${count}`,
     showFewer: 'Show fewer',
     downloadStarted: (file: string) => `Started the download of ${file}`,
+    saved: (file: string) => `Saved ${file}`,
+    notSavedFix: 'Nothing was saved or replaced. Try another folder.',
     home: 'Home',
     labIsBusy: 'The lab is being changed',
     openLinkQuestion: 'Open this link?',

@@ -2,7 +2,7 @@ import { renderExperimentReport } from '../../shared/experiment/report-html.ts';
 import type { StoredDrill } from '../../shared/model/drill.ts';
 import type { ResultEntry } from '../../shared/model/result.ts';
 import { savePcap } from '../lib/save-pcap.ts';
-import { saveAsDownload } from '../lib/save-as-file.ts';
+import { saveFile } from '../lib/save-file.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import type { MenuItem } from '../parts/kinds.ts';
 import { formatDrillsCsv } from './drill/result-table.ts';
@@ -24,11 +24,9 @@ export function buildSaveMenuItems(
   const { experiment } = report;
   const fileName = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
   const formatJson = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
-  const saveCsv = () => saveAsDownload('drills.csv', formatDrillsCsv(drills), 'text/csv');
+  const saveCsv = () => void saveFile(shell, 'drills.csv', formatDrillsCsv(drills));
   const saveCapture = () =>
-    void shell.awaitOrShowError(
-      savePcap(fileName, (offset) => shell.client.call('result.file', { id: result.id, from: offset })),
-    );
+    void savePcap(shell, fileName, (offset) => shell.client.call('result.file', { id: result.id, from: offset }));
   const isCapture = result.kind === 'capture';
   const isMeasuredDrill = result.kind === 'drill' && result.figures !== null;
   const items: MenuItem[] = [];
@@ -37,10 +35,10 @@ export function buildSaveMenuItems(
   items.push({
     id: 'json',
     title: words.json,
-    run: () => saveAsDownload(`${fileName}.json`, formatJson(), 'application/json'),
+    run: () => void saveFile(shell, `${fileName}.json`, formatJson()),
   });
   if (experiment !== undefined) {
-    const saveHtml = () => saveAsDownload(`${fileName}.html`, renderExperimentReport(experiment), 'text/html');
+    const saveHtml = () => void saveFile(shell, `${fileName}.html`, renderExperimentReport(experiment));
     items.push({ id: 'html', title: words.html, run: saveHtml });
   }
   return items;

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
-  import { saveAsDownload } from '../lib/save-as-file.ts';
+  import { saveFile } from '../lib/save-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -17,7 +17,7 @@
     onClose: () => void;
   }
   let { lab, draft, onClose }: Props = $props();
-  const { walkthroughDialogs } = getShell();
+  const shell = getShell();
   const text = words.walkthrough;
 </script>
 
@@ -27,8 +27,8 @@
   <pre tabindex="0" aria-label={text.draftTitle(lab)}>{draft.text}</pre>
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
-    <Button onclick={() => walkthroughDialogs.open({ kind: 'file', name: draft.path })}>{text.tryDraft}</Button>
-    <Button icon={Download} onclick={() => saveAsDownload(`${lab}.md`, draft.text, 'text/markdown')}>
+    <Button onclick={() => shell.walkthroughDialogs.open({ kind: 'file', name: draft.path })}>{text.tryDraft}</Button>
+    <Button icon={Download} onclick={() => void saveFile(shell, `${lab}.md`, draft.text)}>
       {text.saveDraft}
     </Button>
     <CopyButton text={draft.text} showsLabel small={false} />

@@ -10,7 +10,6 @@ import { expect, freshName, test, useApp } from './app.ts';
 import { inNode, objectsOf } from './docker.ts';
 import { LabPage } from './lab-page.ts';
 import { finished } from './runs.ts';
-import { pickSavesInPrivateFolder, readPickedFile, removeSavePicker } from './save-picker.ts';
 
 /** What `quorate forward`, `data`, `cp`, `export` and `apply` do, done in the app, with a real client of a real lab. */
 
@@ -62,11 +61,8 @@ test('a lab is used from the app as from the command line @browser', async ({ pa
   });
 
   await test.step('saved data brings deleted rows back', async () => {
-    await pickSavesInPrivateFolder(page);
     await screen.ofLab('Save data…');
-    await press('Save as…');
-    await expect(page.getByText(`Saved the data of ${lab}`)).toBeVisible({ timeout: 60_000 });
-    const saved = (await readPickedFile(page, `${lab}.backup`)) ?? Buffer.alloc(0);
+    const saved = readFileSync(await download(page, () => press('Save as…')));
     await query('DELETE FROM orders');
     await screen.ofLab('Load data…');
     await chooseFile(page, () => press('Choose files…'), `${lab}.backup`, saved);
@@ -77,7 +73,6 @@ test('a lab is used from the app as from the command line @browser', async ({ pa
   });
 
   await test.step('a file and a folder are copied out of a node', async () => {
-    await removeSavePicker(page);
     await inNode(lab, 'node-2', 'sh', '-c', 'mkdir /root/out && head -c 5000000 /dev/urandom >/root/out/random');
     const [checksum] = (await inNode(lab, 'node-2', 'sha256sum', '/root/out/random')).split(' ');
     const hash = (bytes: Buffer) => createHash('sha256').update(bytes).digest('hex');

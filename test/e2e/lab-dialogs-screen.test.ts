@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { expect, type Page } from '@playwright/test';
+import { expect, type Download, type Page } from '@playwright/test';
 import type { ForwardChoices, ForwardView } from '../../shared/model/forward.ts';
 import type { LabFilePreview } from '../../shared/model/lab-file.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
@@ -11,7 +11,6 @@ import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
 import { expectFits } from './layout/layout.ts';
 import { test } from './layout/test.ts';
-import { pickSavesInPrivateFolder, readPickedFile, removeSavePicker } from './save-picker.ts';
 import { lab as labSummary, ready } from './shell/stage.ts';
 
 /** The dialogs that forward ports, move data, lab files and files of nodes, and add a remote. */
@@ -118,29 +117,40 @@ test('a challenge offers no roles to forward to', async ({ page }) => {
 const contents = { database: 'OVN Northbound', format: 'standalone database', leftOut: [], notes: [] };
 const has = [{ kind: 'Logical_Switch', count: 2, text: '2 switches' }];
 
-test('data is saved part by part, and a cancelled save leaves no file', async ({ page }) => {
+test('data becomes a download, which is not called saved, and a failed or cancelled save starts none', async ({
+  page,
+}) => {
   let parts: unknown[] = [toBase64('first '), toBase64('second'), null].map((base64) => ({ base64 }));
   const server = await open(page, {
     'data.open': () => ({ id: 'd' }),
     'data.save': () => ({ ...contents, has }),
     'data.read': () => parts.shift() ?? never(),
   });
-  await pickSavesInPrivateFolder(page);
+  const downloads: Download[] = [];
+  page.on('download', (download) => downloads.push(download));
   await fromPalette(page, 'save data', `Save the data of ${lab}…`);
   await expect(page.getByRole('dialog')).toContainText('2 switches');
   await page.getByRole('button', { name: 'Save as…' }).click();
-  await closeToast(page, `Saved the data of ${lab} as ${lab}.backup`);
-  expect(String(await readPickedFile(page, `${lab}.backup`))).toBe('first second');
+  await closeToast(page, `Started the download of ${lab}.backup`);
+  await expect.poll(() => downloads.length).toBe(1);
+  expect(readFileSync((await downloads[0]?.path()) ?? '', 'utf8')).toBe('first second');
   await expect(page.getByRole('dialog')).toBeHidden();
 
-  parts = [{ base64: toBase64('first ') }];
+  const { 'data.read': readPart } = server.answers;
+  server.answers['data.read'] = () => Promise.reject({ code: 'node/not-running', message: 'node-1 is stopped.' });
   await fromLabMenu(page, 'Save data…');
+  await page.getByRole('button', { name: 'Save as…' }).click();
+  await expect(page.getByRole('dialog')).toContainText('node-1 is stopped.');
+
+  Object.assign(server.answers, { 'data.read': readPart });
+  parts = [{ base64: toBase64('first ') }];
+  await page.getByRole('button', { name: 'Try again' }).click();
   await page.getByRole('button', { name: 'Save as…' }).click();
   await expect(page.getByRole('dialog')).toContainText('Writing the file');
   await expectFits(page, 'a save of data');
   await page.getByRole('button', { name: 'Cancel' }).click();
-  await expect.poll(() => inputsOf(server, 'data.close')).toHaveLength(2);
-  expect(await readPickedFile(page, `${lab}.backup`)).toBeNull();
+  await expect.poll(() => inputsOf(server, 'data.close')).toHaveLength(3);
+  expect(downloads).toHaveLength(1);
 });
 
 test('Load data… sends a chosen folder as a drop would', async ({ page }, info) => {
@@ -267,7 +277,6 @@ test('a folder of a node becomes a download, and what was left out is said', asy
     'download.open': () => Promise.reject(missing),
     'download.read': () => parts.shift(),
   });
-  await removeSavePicker(page);
   await fromPalette(page, 'download node-2', 'Copy a file from node-2…');
   await page.getByLabel('File or folder').fill('/nothing');
   await page.keyboard.press('Enter');

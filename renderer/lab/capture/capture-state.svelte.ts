@@ -70,14 +70,14 @@ export class CaptureState {
   async save(): Promise<void> {
     if (this.#capture === null || this.#isSaving) return;
     this.#isSaving = true;
-    await this.shell.awaitOrShowError(this.#savePcapFile(this.#capture));
+    await this.#savePcapFile(this.#capture);
     this.#isSaving = false;
   }
 
   #savePcapFile({ id, request }: CaptureView): Promise<void> {
     const nodesInFileName = request.nodes.length <= 2 ? request.nodes : [];
     const fileName = [this.lab.name, ...nodesInFileName].join('-');
-    return savePcap(fileName, (offset) => this.lab.client.call('capture.file', { id, from: offset }));
+    return savePcap(this.shell, fileName, (offset) => this.lab.client.call('capture.file', { id, from: offset }));
   }
 
   /** Returns the command palette's entries for starting a capture. */

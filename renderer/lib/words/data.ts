@@ -17,6 +17,7 @@ export const dataWords = {
     saveExplanation: 'The file has the data as it is now. Keep it private, because it can contain password hashes.',
     saving: 'Saving…',
     saveAs: 'Save as…',
+    saveAgain: 'Try again',
     saved: (lab: string, file: string) => `Saved the data of ${lab} as ${file}`,
     checking: (file: string) => `Checking ${file}…`,
     loadQuestion: (file: string, lab: string) => `Load ${file} into ${lab}?`,

@@ -3,6 +3,7 @@
   import { SvelteFlow, useSvelteFlow, ViewportPortal } from '@xyflow/svelte';
   import { tick, untrack, type Snippet } from 'svelte';
   import { findShortcut } from '../../../lib/keys.ts';
+  import { saveFile } from '../../../lib/save-file.ts';
   import { getShell } from '../../../lib/shell.svelte.ts';
   import Icon from '../../../parts/icon.svelte';
   import Menu from '../../../parts/menu.svelte';
@@ -16,7 +17,7 @@
   import Figure from './figure.svelte';
   import { getEnclosingRect, listPlacedFigures, getTextScale } from './figures.ts';
   import type { LaidOutDiagram } from './layout.ts';
-  import { saveDiagram } from './save.ts';
+  import { renderDiagramFile } from './save.ts';
   import { getRectCentre, type FigureTarget } from './shapes.ts';
   import { isTouchingRect, diagramZoomRange } from './viewports.ts';
 
@@ -171,8 +172,9 @@
     id: format,
     title: words[format],
     run: () =>
-      void saveDiagram(picture, `${lab.name}-network`, format).catch(() =>
-        shell.toasts.show({ mark: 'danger', title: words.pngExportFailed }),
+      void renderDiagramFile(picture, format).then(
+        (content) => saveFile(shell, `${lab.name}-network.${format}`, content),
+        () => shell.toasts.show({ mark: 'danger', title: words.pngExportFailed }),
       ),
   }));
 </script>

@@ -1,4 +1,3 @@
-import { saveAsDownload } from '../../../lib/save-as-file.ts';
 import { networkWords } from '../words.ts';
 import type { LaidOutDiagram } from './layout.ts';
 import { listPlacedFigures } from './figures.ts';
@@ -15,15 +14,14 @@ const escapeXml = (text: string) =>
   replaceUnprintable(text).replace(/[<>&"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /**
- * Saves the Network view's diagram as a file, in the colours of the current theme. A PNG has twice the screen's
- * resolution, unless that is too large for a canvas.
- * @param name the file's name, without its extension
+ * Renders the Network view's diagram as the content of a file, in the colours of the current theme. A PNG has twice the
+ * screen's resolution, unless that is too large for a canvas.
  * @throws Error if the browser cannot create the PNG
  */
-export async function saveDiagram(diagram: LaidOutDiagram, name: string, format: 'svg' | 'png'): Promise<void> {
+export async function renderDiagramFile(diagram: LaidOutDiagram, format: 'svg' | 'png'): Promise<string | Blob> {
   const style = getComputedStyle(document.documentElement);
   const svg = renderDiagramSvg(diagram, (token) => style.getPropertyValue(token));
-  if (format === 'svg') return saveAsDownload(`${name}.svg`, svg, 'image/svg+xml');
+  if (format === 'svg') return svg;
 
   const image = new Image();
   // The content security policy allows images from `data:`, but not from `blob:`.
@@ -35,7 +33,7 @@ export async function saveDiagram(diagram: LaidOutDiagram, name: string, format:
   const context = canvas.getContext('2d');
   if (context === null) throw new Error(networkWords.view.pngExportFailed);
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
-  saveAsDownload(`${name}.png`, await canvas.convertToBlob(), 'image/png');
+  return canvas.convertToBlob();
 }
 
 /**
