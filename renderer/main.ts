@@ -27,4 +27,11 @@ const target = document.getElementById('app');
 if (target !== null) {
   target.replaceChildren();
   mount(App, { target, props: { shell }, context });
+  if (bridge !== undefined) {
+    // The backend sends this topic at once, even without an engine.
+    const unsubscribe = shell.client.subscribe('runs', {}, () => {
+      bridge.reportConnected();
+      unsubscribe();
+    });
+  }
 }

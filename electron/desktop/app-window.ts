@@ -138,6 +138,8 @@ export class AppWindow {
     page.on('render-process-gone', (_event, details) => void recovery.handleGone(details));
     page.on('unresponsive', () => void recovery.handleUnresponsive());
     page.on('responsive', () => recovery.handleResponsive());
+    page.on('did-fail-load', (_event, _code, reason, url) => log.write('app', `${url} did not load: ${reason}`));
+    page.on('preload-error', (_event, _path, error) => log.write('page', `The preload script has failed: ${error}`));
     page.on('console-message', ({ level, message }) => {
       if (level === 'error') log.write('page', message);
     });

@@ -6,11 +6,11 @@ import { rollbackTimeoutMs, type Work, type WorkChange } from '../backend/work-i
 import { deferred } from '../lib/deferred.ts';
 import { createPortTransport, type PortLike } from '../lib/rpc/port-transport.ts';
 import { createLineMasker } from '../lib/secrets/mask-secrets.ts';
-import { withFallback } from '../lib/with-timeout.ts';
+import { withFallback, withTimeout } from '../lib/with-timeout.ts';
 import type { BackendMessage, MainMessage } from './backend-messages.ts';
 import { PortChannel, type Envelope } from './port-channel.ts';
 
-/** How long a backend without work has to confirm that it is ending, even on an overloaded machine. */
+/** How long a backend without work has to confirm a request, even on an overloaded machine. */
 const confirmationTimeoutMs = 20_000;
 /** How long the backend has for closing its services, in addition to the time for a rollback. */
 const closeTimeoutMs = 60_000;
@@ -47,6 +47,7 @@ export class BackendProcess {
   readonly #channel: PortChannel<MainMessage, BackendMessage>;
   readonly #confirmedEnd = deferred<true>();
   readonly #rolledBack = deferred<string | null>();
+  readonly #serving = deferred<Extract<BackendMessage, { kind: 'serving' }>>();
   #work: readonly Work[] = [];
   #lastError: string | null = null;
   #client: RpcClient | null = null;
@@ -112,6 +113,24 @@ export class BackendProcess {
     }
   }
 
+  /**
+   * Makes this backend also serve the page to browsers on this machine, until it exits.
+   * @returns the address, which contains the access token
+   * @throws Error if the server does not start
+   */
+  async serveBrowsers(): Promise<string> {
+    this.#channel.postMessage({ serve: true });
+    const crashed = this.exited.then((exit) => ({
+      url: null,
+      error: `The backend has stopped (${explainExit(exit)}).`,
+    }));
+    const createTimeoutError = () => new Error(`The backend has not responded for ${confirmationTimeoutMs / 1000} s.`);
+    const response = Promise.race([crashed, this.#serving.promise]);
+    const { url, error } = await withTimeout(response, confirmationTimeoutMs, createTimeoutError);
+    if (url === null) throw new Error(error);
+    return url;
+  }
+
   /** Cancels and rolls back the work in progress. @returns why the rollback is incomplete, or null */
   rollBack(): Promise<string | null> {
     this.#channel.postMessage({ rollBack: true });
@@ -137,6 +156,7 @@ export class BackendProcess {
   #receive(message: BackendMessage): void {
     if (message.kind === 'ending') return this.#confirmedEnd.resolve(true);
     if (message.kind === 'rolledBack') return this.#rolledBack.resolve(message.error);
+    if (message.kind === 'serving') return this.#serving.resolve(message);
     this.#work = message.change.inProgress;
     this.listeners.onWorkChange(message.change);
   }
@@ -152,4 +172,13 @@ export class BackendProcess {
     });
     await new Promise((resolve) => lines.once('close', resolve));
   }
+}
+
+/** Says why a backend has exited, as a clause. */
+export function explainExit({ code, signal, error }: BackendExit): string {
+  // A process that is killed prints nothing, so any error in its output is an earlier one.
+  if (signal === 'SIGKILL') return 'it was killed, which the system also does when memory runs out';
+  if (error !== null) return error.slice(0, 300);
+  if (signal !== null) return `signal ${signal}`;
+  return code === 0 ? 'another program told it to exit' : `exit code ${code}`;
 }

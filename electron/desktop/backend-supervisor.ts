@@ -1,6 +1,6 @@
 import type { DesktopNotice } from '../../shared/model/desktop-notice.ts';
 import type { Work } from '../backend/work-in-progress.ts';
-import type { BackendExit, BackendProcess } from './backend-process.ts';
+import { explainExit, type BackendExit, type BackendProcess } from './backend-process.ts';
 
 /** A backend that exits within this time has crashed at its start. */
 const startUpMs = 30_000;
@@ -42,6 +42,12 @@ export class BackendSupervisor<Process extends SupervisedProcess> {
     if (this.#process !== null) onRunning(this.#process);
     else if (this.#isEnding || this.#hasGivenUp) this.#waitingRequest = onRunning;
     else onRunning(this.#startProcess());
+  }
+
+  /** Returns a running backend, even if the supervisor has given up. @throws Error if the app is quitting */
+  ensureRunning(): Process {
+    if (this.#isEnding) throw new Error('Quorate is quitting.');
+    return this.#process ?? this.#startProcess();
   }
 
   /** Allows one more start after the supervisor has given up. @returns whether it had given up */
@@ -95,12 +101,4 @@ function buildCrashNotice(exit: BackendExit, hasGivenUp: boolean): DesktopNotice
       hasGivenUp ? { action: 'restart-backend', label: 'Try again' } : { action: 'dismiss', label: 'Dismiss' },
     ],
   };
-}
-
-function explainExit({ code, signal, error }: BackendExit): string {
-  // A process that is killed prints nothing, so any error in its output is an earlier one.
-  if (signal === 'SIGKILL') return 'it was killed, which the system also does when memory runs out';
-  if (error !== null) return error.slice(0, 300);
-  if (signal !== null) return `signal ${signal}`;
-  return code === 0 ? 'another program told it to exit' : `exit code ${code}`;
 }

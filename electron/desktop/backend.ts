@@ -3,6 +3,7 @@ import { toWireError } from '../../shared/errors.ts';
 import { createPortTransport } from '../lib/rpc/port-transport.ts';
 import { serveClient } from '../lib/rpc/rpc-server.ts';
 import { createWorkbench, getAppWorkbenchOptions } from '../backend/workbench.ts';
+import { startLoggingServer } from '../web/run-serve.ts';
 import type { BackendMessage, MainMessage } from './backend-messages.ts';
 import { PortChannel, type Envelope } from './port-channel.ts';
 
@@ -22,6 +23,8 @@ const workbench = createWorkbench(getAppWorkbenchOptions());
 // A host that loads this bundle without forking it supplies the channel as `process.parentPort`.
 const parent = (process.parentPort as Parent | undefined) ?? connectToMainProcess();
 let isEnding = false;
+/** The web server for browsers, which is only started if the window's page does not work. */
+let webServer: Promise<{ readonly url: string }> | null = null;
 
 function connectToMainProcess(): Parent {
   // With a callback, sending to a process that is gone is not an uncaught error.
@@ -54,6 +57,15 @@ async function rollBack(): Promise<void> {
   parent.postMessage({ kind: 'rolledBack', error: error && `${error.message} ${error.fix ?? ''}`.trim() });
 }
 
+async function serveBrowsers(): Promise<void> {
+  try {
+    const { url } = await (webServer ??= startLoggingServer(/* port */ 0, workbench.handlers));
+    parent.postMessage({ kind: 'serving', url });
+  } catch (error) {
+    parent.postMessage({ kind: 'serving', url: null, error: toWireError(error).message });
+  }
+}
+
 workbench.work.onChange((change) => parent.postMessage({ kind: 'work', change }));
 parent.on('message', ({ data, ports: [port] }) => {
   if (data.connect === true && port !== undefined)
@@ -61,6 +73,7 @@ parent.on('message', ({ data, ports: [port] }) => {
       onHandlerBug: (thrown, call) => logDefect(`The handler of ${call} failed`, thrown),
       onProtocolViolation: (reason) => logDefect('A client broke the protocol', reason),
     });
+  else if (data.serve === true) void serveBrowsers();
   else if (data.rollBack === true) void rollBack();
   else if (data.end === true) end();
 });

@@ -1,4 +1,4 @@
-import { app, MessageChannelMain, protocol, session, type WebContents } from 'electron';
+import { app, clipboard, MessageChannelMain, protocol, session, shell, type WebContents } from 'electron';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import type { DesktopAction } from '../../shared/model/desktop-notice.ts';
@@ -9,10 +9,12 @@ import { appScheme, serveAppFile } from './app-scheme.ts';
 import { AppWindow, currentScreen } from './app-window.ts';
 import { BackendProcess } from './backend-process.ts';
 import { BackendSupervisor } from './backend-supervisor.ts';
+import { offerBrowserUnlessConnected, type BrowserOfferDeps } from './browser-offer.ts';
 import { findDeepLinkArgument, parseDeepLink } from './deep-link.ts';
 import { FileSaves } from './file-saves.ts';
 import { LogFile } from './log-file.ts';
 import { installMenu, restartBackend, saveDiagnostics, type DesktopParts } from './menu-commands.ts';
+import { openBrowser } from './open-browser.ts';
 import { onPageMessage, serveSaves } from './page-messages.ts';
 import { Preferences } from './preferences.ts';
 import { prepareProfileFolder } from './profile-folder.ts';
@@ -20,10 +22,7 @@ import { Quitting } from './quitting.ts';
 import { denyPermissions, restrictNavigation } from './window.ts';
 import { buildWorkNotification } from './work-notification.ts';
 
-/**
- * The entry point of the desktop app. The order matters: the profile's folder has to be set before the single-instance
- * lock, which is stored there, and the URL scheme has to be registered before the app is ready.
- */
+/** The main process of the desktop app, which `main.ts` loads. */
 const distFolder = import.meta.dirname;
 const stateFolder = getStateFolder(thisHost());
 const log = new LogFile(stateFolder);
@@ -88,6 +87,29 @@ function openDeepLink(deepLink: string | undefined): void {
   else window.show((deepLink === undefined ? null : parseDeepLink(deepLink)) ?? currentScreen);
 }
 
+/** Offers the browser and the log, unless the page reports in time that it works. */
+function watchFirstConnection(): void {
+  const settled = new AbortController();
+  onPageMessage('quorate:connected', () => settled.abort());
+  app.on('before-quit', () => settled.abort());
+  const deps: BrowserOfferDeps = {
+    ask: window.ask,
+    serve: () => {
+      restartBackend(parts);
+      return backend.ensureRunning().serveBrowsers();
+    },
+    openBrowser,
+    copy: async (text) => clipboard.writeText(text),
+    showLogFile: () => {
+      shell.showItemInFolder(log.path);
+      return log.path;
+    },
+    quit: () => app.quit(),
+    log: (line) => log.write('app', line),
+  };
+  void offerBrowserUnlessConnected(deps, settled.signal);
+}
+
 /** Sets up the app once Electron is ready: permissions, the page's files and messages, the menu and the window. */
 async function start(): Promise<void> {
   log.write('app', `Quorate ${app.getVersion()} is starting on ${process.platform}.`);
@@ -111,16 +133,22 @@ async function start(): Promise<void> {
   // be opened.
   app.on('activate', () => window.show());
   openDeepLink(earlyDeepLink ?? findDeepLinkArgument(process.argv));
+  watchFirstConnection();
 }
 
-const defaultProfile = app.getPath('userData');
-const profile = prepareProfileFolder(defaultProfile, thisHost(), logError("The page's storage could not be copied"));
-if (profile !== defaultProfile) for (const name of ['userData', 'sessionData']) app.setPath(name, profile);
-protocol.registerSchemesAsPrivileged([
-  { scheme: appScheme, privileges: { standard: true, secure: true, supportFetchAPI: true } },
-]);
-if (!app.requestSingleInstanceLock()) app.quit();
-else {
+/**
+ * Starts the app, or hands its arguments to the instance that is already running. It must be called before Electron is
+ * ready, since the URL scheme cannot be registered later. Resolves when the window is open.
+ */
+export async function launch(): Promise<void> {
+  const defaultProfile = app.getPath('userData');
+  const profile = prepareProfileFolder(defaultProfile, thisHost(), logError("The page's storage could not be copied"));
+  // The folder has to be set before the single-instance lock, which is stored there.
+  if (profile !== defaultProfile) for (const name of ['userData', 'sessionData']) app.setPath(name, profile);
+  protocol.registerSchemesAsPrivileged([
+    { scheme: appScheme, privileges: { standard: true, secure: true, supportFetchAPI: true } },
+  ]);
+  if (!app.requestSingleInstanceLock()) return app.quit();
   process.on('uncaughtExceptionMonitor', logError('An error was not caught'));
   process.on('unhandledRejection', logError('A promise was rejected, and nothing handled it'));
   // An unpackaged app would register Electron's bare binary as the handler of deep links.
@@ -141,5 +169,6 @@ else {
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();
   });
-  void app.whenReady().then(start);
+  await app.whenReady();
+  await start();
 }

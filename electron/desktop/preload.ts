@@ -17,6 +17,7 @@ ipcRenderer.on('quorate:gone', () => window.postMessage('quorate:gone', location
 
 contextBridge.exposeInMainWorld('quorate', {
   connect: () => ipcRenderer.send('quorate:connect'),
+  reportConnected: () => ipcRenderer.send('quorate:connected'),
   // The listeners do not get Electron's event, through which the page could send on any channel.
   watchNotices: (listener: (notices: unknown) => void) => {
     ipcRenderer.on('quorate:notices', (_event, notices) => listener(notices));

@@ -59,11 +59,15 @@ export async function bundleBackend() {
       },
       ...fastStartOptions,
     }),
-    // These two bundles load no packages lazily. The owner process of the virtual machines can outlive the installed
+    // These bundles load no packages lazily. The owner process of the virtual machines can outlive the installed
     // version that started it, so it must not depend on other files.
     build({
       ...esModuleOptions,
-      entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/desktop/main.ts' },
+      entryPoints: {
+        'vm-owner': 'electron/engines/vm/owner/main.ts',
+        main: 'electron/desktop/main.ts',
+        launch: 'electron/desktop/launch.ts',
+      },
       plugins: [leanDockerode],
     }),
     // The command line is CommonJS, because Node 20 can only cache the compiled code of a script, not of an ES module.

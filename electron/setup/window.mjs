@@ -74,7 +74,8 @@ export async function fetchElectron(root, timeoutMs = 300_000) {
  * Runs the app in Electron until it exits.
  * @param {string} binary
  * @param {string} root
- * @param {number} startupMs a failure within this time means that Electron cannot run here
+ * @param {number} startupMs a failure within this time means that Electron cannot run here. So does exit code 1 at any
+ *   time, with which the app ends when the user has closed the dialog about its failed start
  * @returns {Promise<{ code: number; problem: string | null }>}
  */
 export async function runWindow(binary, root, startupMs = 10_000) {
@@ -100,9 +101,11 @@ export async function runWindow(binary, root, startupMs = 10_000) {
     const code = await waitForChildExit(child);
     const wasStoppedByUser = child.killed || child.signalCode === 'SIGINT';
     const hasSurvivedStartup = startupOutput === null;
-    if (code === 0 || hasSurvivedStartup || wasStoppedByUser) return { code, problem: null };
+    if (code === 0 || wasStoppedByUser) return { code, problem: null };
+    if (hasSurvivedStartup) return { code, problem: code === 1 ? 'the app has ended with an error' : null };
     const lines = startupOutput.trim().split('\n');
-    const reason = lines.find((line) => line.includes('FATAL')) ?? lines.at(-1);
+    // Chromium marks the cause of its own end with FATAL, and the app prints its error with a stack trace.
+    const reason = lines.find((line) => /FATAL|^\w*Error\b/.test(line)) ?? lines.at(-1);
     return { code, problem: `Electron ended at once (${reason || (child.signalCode ?? `exit code ${code}`)})` };
   } catch (error) {
     return { code: 1, problem: `Electron could not be started (${error.message})` };

@@ -11,7 +11,7 @@ import {
   readLoginSession,
   type LoginSession,
 } from '../features/forwards/login-session.ts';
-import { startWebServer } from './web-server.ts';
+import { startWebServer, type WebServer, type WebServerOptions } from './web-server.ts';
 
 /**
  * Implements `quorate serve`: serves the app to browsers until the signal aborts, and then rolls back the work in
@@ -25,7 +25,7 @@ export async function runServe(port: string, print: (line: string) => void, sign
     throw new LabError('input/invalid', `"${port}" is not a valid port. Use 0 to 65535.`, { field: 'port' });
   const workbench = createWorkbench(getAppWorkbenchOptions());
   try {
-    const server = await startServer(portNumber, workbench.handlers);
+    const server = await startLoggingServer(portNumber, workbench.handlers);
     print(server.url);
     const tunnel = suggestTunnelCommand(server.port, readLoginSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
@@ -56,7 +56,11 @@ function describeOutcome({ work, outcome }: Pick<EndedWork, 'work' | 'outcome'>)
     : `Cancelled and rolled back: ${work.title}.`;
 }
 
-async function startServer(port: number, handlers: Parameters<typeof startWebServer>[0]['handlers']) {
+/**
+ * Starts the web server with the built page. It logs refused requests to stderr.
+ * @throws LabError 'input/taken' if the port is in use
+ */
+export async function startLoggingServer(port: number, handlers: WebServerOptions['handlers']): Promise<WebServer> {
   // The logger is created lazily, since most servers never log.
   let logger: Logger | undefined;
   const stderrFd = 2;

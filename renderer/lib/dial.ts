@@ -11,6 +11,8 @@ import { words } from './words.ts';
  */
 export interface DesktopBridge {
   connect(): void;
+  /** Tells the app that the page is shown and hears the backend. Otherwise the app soon offers the browser. */
+  reportConnected(): void;
   /** The absolute path of a file that the user chose or dropped; `''` if it has none. */
   pathOf(file: File): string;
   /** Calls the listener with the notices of the desktop app, soon and after each change. */

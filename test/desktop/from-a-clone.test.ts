@@ -114,6 +114,13 @@ describe.runIf(process.platform === 'linux')('npm start', () => {
     expect(await runWindow(program('electron', 'sleep 0.2; exit 5'), root, 0)).toEqual({ code: 5, problem: null });
   });
 
+  test('gives up the window after a failed start of the app, however long its dialog was open', async () => {
+    const binary = program('electron', 'printf "TypeError: no menu\\n  at start\\nnoise\\n" >&2; sleep 0.2; exit 1');
+    expect((await runWindow(binary, root)).problem).toBe('Electron ended at once (TypeError: no menu)');
+    vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    expect((await runWindow(binary, root, 0)).problem).toBe('the app has ended with an error');
+  });
+
   test('opens the browser without the token in its arguments', async () => {
     mkdirSync(join(root, 'dist'));
     const server = `console.log('http://127.0.0.1:1/#token=secret');

@@ -21,7 +21,8 @@ const rows = [
   ['features/challenges', 'features/walkthroughs'],
   ['products'],
   ['backend'],
-  ['desktop', 'web'],
+  ['web'],
+  ['desktop'],
   ['cli'],
   ['cli.ts', 'job.ts', 'prepare.ts', 'serve.ts'],
 ];
