@@ -42,8 +42,31 @@ it('does not replace another program', async () => {
   );
 });
 
+const packaged = { isPackaged: true, isInApplicationsFolder: () => true };
+
 it('offers the command on macOS only in a packaged app', () => {
   const mac = { platform: 'darwin', env: {}, resourcesPath: '/Applications/Quorate.app/Contents/Resources' } as const;
-  expect(findPackageWithoutCommand(true, home, mac)).toEqual({ kind: 'mac', resources: mac.resourcesPath });
-  expect(findPackageWithoutCommand(false, home, mac)).toBeNull();
+  expect(findPackageWithoutCommand(packaged, home, mac)).toMatchObject({ kind: 'mac', resources: mac.resourcesPath });
+  expect(findPackageWithoutCommand({ ...packaged, isPackaged: false }, home, mac)).toBeNull();
+});
+
+it('does not link to an app that runs from its disk image', async () => {
+  const mac = {
+    platform: 'darwin',
+    env: {},
+    resourcesPath: '/Volumes/Quorate/Quorate.app/Contents/Resources',
+  } as const;
+  const found = findPackageWithoutCommand({ ...packaged, isInApplicationsFolder: () => false }, home, mac);
+  await expect(found && installCommand(found)).rejects.toThrow('Move Quorate to the folder Applications');
+});
+
+it('does not take the AppImage of another program for its own', () => {
+  const find = (resourcesPath: string) =>
+    findPackageWithoutCommand(packaged, home, {
+      platform: 'linux',
+      env: { APPIMAGE: '/a.AppImage', APPDIR: '/tmp/.mount_a' },
+      resourcesPath,
+    });
+  expect(find('/tmp/.mount_a/resources')).toEqual({ kind: 'AppImage', file: '/a.AppImage', home });
+  expect(find('/opt/Quorate/resources')).toBeNull();
 });

@@ -1,3 +1,4 @@
+import type { App } from 'electron';
 import { execFile } from 'node:child_process';
 import { lstat, mkdir, readFile, readlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -7,7 +8,7 @@ import { replaceFile } from '../lib/files/drafts.ts';
 /** A packaged desktop app for which the `quorate` command has to be installed separately. */
 export type DesktopPackage =
   /** `resources` is the path of the app bundle's Resources folder. */
-  | { readonly kind: 'mac'; readonly resources: string }
+  | { readonly kind: 'mac'; readonly resources: string; readonly isInApplicationsFolder: boolean }
   | { readonly kind: 'AppImage'; readonly file: string; readonly home: string };
 
 /**
@@ -15,23 +16,30 @@ export type DesktopPackage =
  * and Windows). It is also null for an app that runs from a clone, where Electron's own bundle has no such command.
  */
 export function findPackageWithoutCommand(
-  isPackaged: boolean,
+  app: Pick<App, 'isPackaged' | 'isInApplicationsFolder'>,
   home: string,
   { platform, env, resourcesPath }: Pick<NodeJS.Process, 'platform' | 'env' | 'resourcesPath'> = process,
 ): DesktopPackage | null {
-  if (!isPackaged) return null;
-  if (platform === 'darwin') return { kind: 'mac', resources: resourcesPath };
-  const file = env['APPIMAGE'];
-  return file === undefined ? null : { kind: 'AppImage', file, home };
+  if (!app.isPackaged) return null;
+  if (platform === 'darwin')
+    return { kind: 'mac', resources: resourcesPath, isInApplicationsFolder: app.isInApplicationsFolder() };
+  // The variables can be inherited from another AppImage, such as an editor in whose terminal Quorate was started.
+  const { APPIMAGE: file, APPDIR: mountFolder } = env;
+  const isOwnAppImage = file !== undefined && mountFolder !== undefined && resourcesPath.startsWith(`${mountFolder}/`);
+  return isOwnAppImage ? { kind: 'AppImage', file, home } : null;
 }
 
 /**
  * Installs the `quorate` command on the PATH, replacing one that this function installed earlier. On macOS the system
  * prompts for a password.
  * @returns the path of the command
- * @throws Error if there is another program of this name, or the folder is not writable
+ * @throws Error if there is another program of this name, if the folder is not writable, or if the app's own path is
+ *   temporary
  */
 export async function installCommand(app: DesktopPackage): Promise<string> {
+  // The path of an app in its disk image, or of one that Gatekeeper has translocated, disappears with this run.
+  if (app.kind === 'mac' && !app.isInApplicationsFolder)
+    throw new Error('Move Quorate to the folder Applications, open it from there, and try again.');
   const path = app.kind === 'mac' ? '/usr/local/bin/quorate' : join(app.home, '.local', 'bin', 'quorate');
   if (!(await canOverwrite(path)))
     throw new Error(`${path} belongs to another installation. Remove it, then try again.`);

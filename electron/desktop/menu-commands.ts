@@ -24,7 +24,7 @@ export interface DesktopParts {
 /** Sets the application menu. Call it again after a change of the preference that it shows. */
 export function installMenu(parts: DesktopParts): void {
   const { window, preferences, log } = parts;
-  const appPackage = findPackageWithoutCommand(app.isPackaged, thisHost().home);
+  const appPackage = findPackageWithoutCommand(app, thisHost().home);
   const template = buildApplicationMenu(process.platform, preferences.values.labsOnQuit, {
     showAbout: () => app.showAboutPanel(),
     showManual: () => {
