@@ -91,10 +91,18 @@ export class AppWindow {
     this.current?.webContents.send('quorate:notices', [...this.#notices.values()]);
   }
 
+  /** Shows a notification of the system. If that fails, it draws attention to the app in the Dock or the task bar. */
   notify({ title, body, route }: WorkNotification): void {
-    if (!Notification.isSupported()) return;
+    const drawAttention = (reason: string) => {
+      this.deps.log.write('app', `A notification was not shown: ${reason}`);
+      if (app.dock === undefined) this.current?.flashFrame(true);
+      else app.dock.bounce();
+    };
+    if (!Notification.isSupported()) return drawAttention('This system has none.');
     const notification = new Notification({ title, body });
     notification.on('click', () => this.show(route));
+    // macOS refuses the notifications of an app that is not signed (Electron's breaking changes of version 42).
+    notification.on('failed', (_event, reason) => drawAttention(reason));
     this.#notifications.set(route, notification);
     notification.show();
   }
@@ -120,6 +128,7 @@ export class AppWindow {
       boundsTimer = setTimeout(() => this.rememberBounds(), boundsDelayMs);
     };
     window.on('resize', rememberSoon).on('move', rememberSoon);
+    window.on('focus', () => window.flashFrame(false));
     this.#watchPage(window);
     this.deps.onOpen(window);
     return window;
