@@ -1,5 +1,5 @@
-# The desktop packages: `npm run package`. test/desktop/packaging.test.ts checks this file against app-builder-lib's own schema, and packs with a
-# stand-in for Electron's binary.
+# The desktop packages: `npm run package`. test/e2e/electron-package.spec.ts checks this file against app-builder-lib's
+# own schema, packs with a stand-in for Electron's binary, and runs the result.
 appId: io.quorate.app
 productName: Quorate
 copyright: Apache-2.0
@@ -8,11 +8,14 @@ directories:
   buildResources: resources/icons
 extraMetadata:
   desktopName: quorate.desktop
+# One tree of plain files, `resources/app`, from which the window, its backend and the command `quorate` all run. Inside
+# an archive, Electron would replace Node's file functions by its own, which behave differently.
+asar: false
 files:
   - package.json
+  - LICENSE
   - dist/**
-  - '!dist/{bench,bench-server,cli,prepare,serve}.js'
-  - '!dist/cli.cjs'
+  - '!dist/{bench,bench-server,prepare,serve,toy-backend}.js'
   - resources/**
   - '!resources/{desktop,icons}/**'
   - '!resources/tsconfig.json'
@@ -20,13 +23,9 @@ files:
   - '!**/*.test.ts'
   - '!**/*.map'
 extraResources:
-  # The command line: the contents of the npm package, which need nothing of the app but its binary.
-  - from: release/package
-    to: cli
   - from: resources/desktop
     to: bin
     filter: [quorate, quorate.cmd]
-asar: true
 npmRebuild: false
 protocols:
   - name: Quorate
@@ -38,8 +37,8 @@ electronFuses:
   enableCookieEncryption: false
   enableNodeOptionsEnvironmentVariable: false
   enableNodeCliInspectArguments: false
-  enableEmbeddedAsarIntegrityValidation: true
-  onlyLoadAppFromAsar: true
+  enableEmbeddedAsarIntegrityValidation: false
+  onlyLoadAppFromAsar: false
   loadBrowserProcessSpecificV8Snapshot: false
   grantFileProtocolExtraPrivileges: false
   # Changing fuses breaks the signature. Without a certificate nothing else signs the app, and Macs with Apple Silicon refuse it.
@@ -56,6 +55,9 @@ linux:
   # `quorate` is the command line.
   executableName: quorate-desktop
   syncDesktopName: true
+  extraResources:
+    - from: resources/desktop/former-cli.js
+      to: cli/dist/cli.js
 deb:
   fpm: &command [resources/desktop/quorate=/usr/bin/quorate]
 rpm:
@@ -72,6 +74,8 @@ win:
   icon: resources/icons/icon.png
   target: [nsis]
 nsis:
+  # The default has spaces, which GitHub replaces after the checksums have been written.
+  artifactName: ${productName}-Setup-${version}.${ext}
   # Installs for this user, without questions and without administrator.
   oneClick: true
   perMachine: false

@@ -20,11 +20,11 @@ const { generateAppRunScript } = createRequire(import.meta.url)(
 
 it('adds a `quorate` that runs the command line in an AppImage, and replaces it later', async () => {
   const app = join(home, 'app');
-  await mkdir(join(app, 'resources', 'cli', 'dist'), { recursive: true });
+  await mkdir(join(app, 'resources', 'app', 'dist'), { recursive: true });
   const names = { ExecutableName: 'quorate-desktop', ProductName: 'Quorate', ProductFilename: 'Quorate' };
   await writeFile(join(app, 'AppRun'), generateAppRunScript(names), { mode: 0o755 });
   await writeFile(join(app, 'quorate-desktop'), `#!/bin/sh\nexec '${process.execPath}' "$@"\n`, { mode: 0o755 });
-  await writeFile(join(app, 'resources', 'cli', 'dist', 'cli.js'), 'console.log(process.argv.slice(2).join("|"))');
+  await writeFile(join(app, 'resources', 'app', 'dist', 'cli.js'), 'console.log(process.argv.slice(2).join("|"))');
   const given = { kind: 'AppImage', file: join(app, 'AppRun'), home } as const;
   const path = await installCommand(given);
   const env = { ...process.env, APPDIR: app };

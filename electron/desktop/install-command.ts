@@ -62,7 +62,7 @@ const scriptMarker = "# Added by Quorate's AppImage";
  */
 function appImageScript(file: string): string {
   const bootstrapCode =
-    'process.argv.splice(1, 1, "quorate"); import(process.env.APPDIR + "/resources/cli/dist/cli.js")';
+    'process.argv.splice(1, 1, "quorate"); import(process.env.APPDIR + "/resources/app/dist/cli.js")';
   const quoted = `'${file.replaceAll("'", "'\\''")}'`;
   return `#!/bin/sh\n${scriptMarker}\nexport ELECTRON_RUN_AS_NODE=1\nexec ${quoted} --eval '${bootstrapCode}' -- --no-sandbox "$@"\n`;
 }
