@@ -1,12 +1,11 @@
 import { defineConfig } from '@playwright/test';
 import { chromiumPath } from './runner/chromium.ts';
-import { electronBinary } from './e2e/electron-binary.ts';
 import type { Options } from './e2e/app.ts';
+import { testWindow } from './e2e/test-window.ts';
 
 // Keeps the backends and desktop apps that tests start from building images in the background.
 process.env['QUORATE_MAKE_IMAGES'] = 'no';
 
-const ofElectron = /electron\.spec\.ts$/;
 /** Tests of one screen against pushed views: no backend and no containers. */
 const ofPage = /\.test\.ts$/;
 /** Those that run axe and these files are slow, so they belong to the part `layout` instead of `npm test`. */
@@ -32,10 +31,9 @@ const inOneTab = {
 };
 
 /**
- * Screens, then end to end: real containers behind the web server in Debian's Chromium, then the same behind the
- * desktop app, two files at a time: each has a backend and labs of its own. Where Electron's binary is absent, its
- * project is one test that is skipped and says why. Marked `@browser`: what the desktop app does not have, e.g. a
- * second page.
+ * Screens, then end to end: real containers behind the web server in Debian's Chromium, two files at a time: each has a
+ * backend and labs of its own. With `TEST_WINDOW`, the same specs run in the desktop app instead. Marked `@browser`:
+ * what the desktop app does not have, e.g. a second page.
  */
 export default defineConfig<Options>({
   testDir: './e2e',
@@ -59,14 +57,6 @@ export default defineConfig<Options>({
   projects: [
     { name: 'screens', testMatch: ofPage, grepInvert: slow, fullyParallel: true, use: inOneTab },
     { name: 'slow-screens', testMatch: ofPage, grep: slow, use: inOneTab },
-    { name: 'browser', testIgnore: [ofElectron, ofPage] },
-    electronBinary() === null
-      ? { name: 'electron', testMatch: ofElectron }
-      : {
-          name: 'electron',
-          testIgnore: [ofPage],
-          grepInvert: /@browser/,
-          use: { entryPoint: 'desktop' },
-        },
+    { name: testWindow ?? 'browser', testIgnore: ofPage, ...(testWindow !== null && { grepInvert: /@browser/ }) },
   ],
 });

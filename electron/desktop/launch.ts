@@ -90,7 +90,10 @@ function openDeepLink(deepLink: string | undefined): void {
 /** Offers the browser and the log, unless the page reports in time that it works. */
 function watchFirstConnection(): void {
   const settled = new AbortController();
-  onPageMessage('quorate:connected', () => settled.abort());
+  onPageMessage('quorate:connected', () => {
+    settled.abort();
+    log.write('app', 'The page has connected.');
+  });
   app.on('before-quit', () => settled.abort());
   const deps: BrowserOfferDeps = {
     ask: window.ask,

@@ -1,4 +1,4 @@
-import { app, dialog, Menu, shell } from 'electron';
+import { app, Menu, shell } from 'electron';
 import { join } from 'node:path';
 import { toWireError } from '../../shared/errors.ts';
 import { thisHost } from '../lib/host.ts';
@@ -84,14 +84,14 @@ export async function saveDiagnostics({ window, backend, log, stateFolder }: Des
 async function installCommandAndReport(window: AppWindow, appPackage: DesktopPackage): Promise<void> {
   try {
     const detail = `It is ${await installCommand(appPackage)}.`;
-    await dialog.showMessageBox(window.show(), {
-      message: 'You can use the command quorate in new terminals.',
-      detail,
-    });
+    await tell(window, 'info', 'You can use the command quorate in new terminals.', detail);
   } catch (error) {
     await reportFailure(window, 'The command was not installed.', error);
   }
 }
 
+const tell = (window: AppWindow, type: 'info' | 'error', message: string, detail: string) =>
+  window.ask({ type, message, detail, buttons: [['ok', 'OK']], cancelChoice: 'ok' });
+
 const reportFailure = (window: AppWindow, message: string, error: unknown) =>
-  dialog.showMessageBox(window.show(), { type: 'error', message, detail: toWireError(error).message });
+  tell(window, 'error', message, toWireError(error).message);

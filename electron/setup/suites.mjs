@@ -117,7 +117,8 @@ function buildPartSuites(part, files, { backendName = part.name, browserName = p
     name: browserName,
     packages: browserPackages,
     files: playwrightFiles,
-    run: createPlaywrightRun(['browser', 'electron']),
+    // test/playwright.config.ts names the project after the window in which the specs run.
+    run: createPlaywrightRun([process.env['TEST_WINDOW'] || 'browser']),
   };
   return [...(vitestFiles.length > 0 ? [vitestSuite] : []), ...(playwrightFiles.length > 0 ? [playwrightSuite] : [])];
 }

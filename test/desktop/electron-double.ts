@@ -8,7 +8,7 @@
 import { EventEmitter } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Page } from '@playwright/test';
@@ -25,6 +25,8 @@ export type DoubleCommand =
   | { readonly do: 'answer'; readonly button: string }
   | { readonly do: 'move'; readonly bounds: Bounds }
   | { readonly do: 'choose'; readonly label: string }
+  /** Null cancels the dialog. */
+  | { readonly do: 'save-as'; readonly path: string | null }
   | { readonly do: 'close-window' | 'click-notification' };
 
 /** A dialog of the system. */
@@ -32,6 +34,12 @@ export interface ShownDialog {
   readonly message: string;
   readonly detail: string;
   readonly buttons: readonly string[];
+}
+
+/** The system's dialog that asks where to save a file. */
+export interface ShownSaveDialog {
+  readonly title: string;
+  readonly defaultPath: string;
 }
 
 const report = (event: string, detail: unknown = null) =>
@@ -71,12 +79,22 @@ export class MessageChannelMain {
   }
 }
 
+// Electron has these in every process. `DOUBLE_PROGRAM` is the packed program, which also starts the backend.
+const program = readEnvironment('DOUBLE_PROGRAM') || process.execPath;
+Object.assign(process, { execPath: program, resourcesPath: join(dirname(program), 'resources') });
+
+/** Throws if the test has named this call in `DOUBLE_FAILS`. */
+function failOnRequest(call: string): void {
+  if (readEnvironment('DOUBLE_FAILS') === call) throw new TypeError(`${call} has failed`);
+}
+
 class App extends EventEmitter {
   #ready = false;
   #holdsLock = false;
   readonly isPackaged = readEnvironment('DOUBLE_PACKAGED') === 'yes';
   setAsDefaultProtocolClient = (name: string) => report('deep links', name);
-  setAboutPanelOptions = () => {};
+  readonly dock = { bounce: () => report('bounce') };
+  setAboutPanelOptions = () => failOnRequest('setAboutPanelOptions');
   showAboutPanel = () => {};
   getVersion = () => '0.0.0';
   getPath = (name: string) => join(readEnvironment('DOUBLE_FOLDER'), name);
@@ -117,10 +135,13 @@ class App extends EventEmitter {
     let prevented = false;
     this.emit('before-quit', { preventDefault: () => (prevented = true) });
     if (prevented || windows.at(-1)?.close(/* isQuitting */ true) === false) return;
-    if (this.#holdsLock) rmSync(lockFolder, { recursive: true, force: true });
     report('quit');
-    void browser?.close().finally(() => process.exit(0));
-    if (browser === null) process.exit(0);
+    this.exit(0);
+  }
+  exit(code: number) {
+    if (this.#holdsLock) rmSync(lockFolder, { recursive: true, force: true });
+    void browser?.close().finally(() => process.exit(code));
+    if (browser === null) process.exit(code);
   }
 }
 export const app = new App();
@@ -143,7 +164,11 @@ export const session = {
 };
 
 export const nativeTheme = { shouldUseDarkColors: false };
-export const ipcMain = new EventEmitter();
+type RequestHandler = (event: unknown, ...args: readonly unknown[]) => unknown;
+const requestHandlers = new Map<string, RequestHandler>();
+export const ipcMain = Object.assign(new EventEmitter(), {
+  handle: (channel: string, handler: RequestHandler) => requestHandlers.set(channel, handler),
+});
 export const powerMonitor = new EventEmitter();
 export const clipboard = { writeText: async (text: string) => report('clipboard', text) };
 export const shell = {
@@ -154,6 +179,7 @@ const display = { workArea: { x: 0, y: 0, width: 1920, height: 1040 } };
 export const screen = { getPrimaryDisplay: () => display, getAllDisplays: () => [display] };
 
 let answerDialog: (button: string) => void = () => {};
+let answerSaveDialog: (path: string | null) => void = () => {};
 export const dialog = {
   showMessageBox: (_parent: BrowserWindow, options: ShownDialog & { cancelId: number; signal?: AbortSignal }) =>
     new Promise((resolve) => {
@@ -162,10 +188,19 @@ export const dialog = {
         if (!options.buttons.includes(button)) throw new Error(`No "${button}" in ${JSON.stringify(options)}`);
         respond(options.buttons.indexOf(button));
       };
-      options.signal?.addEventListener('abort', () => respond(options.cancelId));
+      options.signal?.addEventListener('abort', () => {
+        report('dialog withdrawn', options);
+        respond(options.cancelId);
+      });
       report('dialog', options);
     }),
-  showSaveDialog: async () => ({ canceled: false, filePath: join(readEnvironment('DOUBLE_FOLDER'), 'saved.txt') }),
+  showSaveDialog: (_parent: BrowserWindow, options: ShownSaveDialog) =>
+    new Promise((resolve) => {
+      answerSaveDialog = (path) => resolve({ canceled: path === null, filePath: path ?? '' });
+      report('save dialog', options);
+    }),
+  // As on Linux, nothing appears before the app is ready.
+  showErrorBox: (title: string, content: string) => app.isReady() && report('error box', { title, content }),
 };
 
 interface MenuItem {
@@ -179,6 +214,7 @@ const findMenuItem = (items: readonly MenuItem[], label: string): MenuItem | und
 export const Menu = {
   buildFromTemplate: (template: readonly MenuItem[]) => template,
   setApplicationMenu: (template: readonly MenuItem[]) => {
+    failOnRequest('setApplicationMenu');
     menu = template;
     report('menu');
   },
@@ -193,6 +229,7 @@ export class Notification extends EventEmitter {
   show = () => {
     notifications.push(this);
     report('notification', this.options);
+    if (readEnvironment('DOUBLE_FAILS') === 'notification') this.emit('failed', {}, 'The app is not signed.');
   };
 }
 
@@ -244,7 +281,7 @@ class FakeWebContents extends EventEmitter {
 
 /**
  * Wraps a preload script in the environment that Electron's sandbox provides: `require('electron')` and ports to the
- * main process.
+ * main process. Chromium does not reveal the path of a dropped file, so the test notes it in `doublePathByName`.
  */
 const wrapPreloadScript = (code: string) => `(() => {
   const listeners = {}, ports = [];
@@ -259,7 +296,8 @@ const wrapPreloadScript = (code: string) => `(() => {
   globalThis.doubleMessage = (channel, argument) => listeners[channel]({ ports: [] }, argument);
   globalThis.doubleToPage = (id, frame) => ports[id].postMessage(unpack(frame));
   const electron = {
-    ipcRenderer: { on: (channel, listener) => { listeners[channel] = listener; }, send: (channel, argument) => { doubleSend(channel, argument); } },
+    ipcRenderer: { on: (channel, listener) => { listeners[channel] = listener; }, send: (channel, argument) => { doubleSend(channel, argument); }, invoke: (...args) => doubleInvoke(...args) },
+    webUtils: { getPathForFile: ({ name }) => globalThis.doublePathByName?.[name] ?? '' },
     contextBridge: { exposeInMainWorld: (name, value) => { globalThis[name] = value; } },
   };
   const module = { exports: {} };
@@ -298,10 +336,14 @@ export class BrowserWindow extends EventEmitter {
     await page.exposeFunction('doubleFromPage', (id: number, frame: EncodedFrame) =>
       this.webContents.fromPage(id, frame),
     );
+    const event = { senderFrame: { parent: null, origin: `${scheme}://app` }, sender: this.webContents };
     await page.exposeFunction('doubleSend', (channel: string, argument: unknown) => {
-      const frame = { parent: null, origin: `${scheme}://app` };
-      ipcMain.emit(channel, { senderFrame: frame, sender: this.webContents }, argument);
+      ipcMain.emit(channel, event, argument);
     });
+    await page.exposeFunction('doubleInvoke', (channel: string, ...args: readonly unknown[]) =>
+      requestHandlers.get(channel)?.(event, ...args),
+    );
+    page.on('domcontentloaded', () => this.webContents.emit('did-navigate'));
     await page.addInitScript(wrapPreloadScript(readFileSync(preload, 'utf8')));
     await page.route(`${pageOrigin}/**`, async (route) => {
       const request = route.request();
@@ -319,9 +361,12 @@ export class BrowserWindow extends EventEmitter {
   }
   async loadURL(url: string): Promise<void> {
     report('load', url);
-    const page = await this.webContents.page;
-    await page.goto(url.replace(`${scheme}://app`, pageOrigin));
-    report('loaded');
+    try {
+      await (await this.webContents.page).goto(url.replace(`${scheme}://app`, pageOrigin));
+      report('loaded');
+    } catch (error) {
+      report('loaded', String(error));
+    }
   }
   /** Closes the window, unless a listener prevents that. @returns whether it is closed */
   close(isQuitting = false): boolean {
@@ -350,6 +395,7 @@ export class BrowserWindow extends EventEmitter {
 createInterface({ input: process.stdin }).on('line', (line) => {
   const command = JSON.parse(line) as DoubleCommand;
   if (command.do === 'answer') answerDialog(command.button);
+  else if (command.do === 'save-as') answerSaveDialog(command.path);
   else if (command.do === 'close-window') windows.at(-1)?.close();
   else if (command.do === 'move') windows.at(-1)?.move(command.bounds);
   else if (command.do === 'choose') findMenuItem(menu, command.label)?.click?.();

@@ -1,18 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { docker } from '../e2e/docker.ts';
 import { LabPage } from '../e2e/lab-page.ts';
-import type { ShownDialog } from './electron-double.ts';
-
-/** A running desktop app, in real Electron or on the stand-in. The steps in this file are the same for both. */
-export interface DesktopDriver {
-  readonly page: Page;
-  /** Closes the window as its button does. On macOS, where that does not quit, it chooses Quit. */
-  requestQuit(): Promise<void>;
-  /** Waits for the next dialog of the system, presses one of its buttons, and returns the dialog. */
-  answer(button: string): Promise<ShownDialog>;
-  /** Resolves when the main process has exited. */
-  readonly exited: Promise<unknown>;
-}
+import type { DesktopDriver } from './desktop-driver.ts';
 
 /** Returns the link with which an app must be started for {@link deployAndType}. */
 export const buildDeployLink = (lab: string) => `quorate://deploy/ovn-raft?name=${lab}`;

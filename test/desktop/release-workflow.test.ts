@@ -47,9 +47,14 @@ describe.runIf(process.platform === 'linux')('collecting the packages', () => {
   }
 
   it('puts all into one folder', () => {
-    const { status, folder } = collect('release-npm/quorate-1.tgz', 'release-Windows/Quorate Setup 1.exe');
+    const { status, folder } = collect('release-npm/quorate-1.tgz', 'release-Windows/Quorate-Setup-1.exe');
     expect(status).toBe(0);
-    expect(readdirSync(join(folder, 'release')).toSorted()).toEqual(['Quorate Setup 1.exe', 'quorate-1.tgz']);
+    expect(readdirSync(join(folder, 'release')).toSorted()).toEqual(['Quorate-Setup-1.exe', 'quorate-1.tgz']);
+  });
+
+  it('fails for a name that GitHub would change', () => {
+    const { status, stderr } = collect('release-npm/quorate-1.tgz', 'release-Windows/Quorate Setup 1.exe');
+    expect([status, stderr]).toEqual([1, expect.stringMatching(/^GitHub would rename .*: Quorate Setup 1\.exe\n$/)]);
   });
 
   it('fails if two artifacts have a file with one name', () => {

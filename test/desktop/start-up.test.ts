@@ -23,7 +23,7 @@ const limits = { timeout: 120_000 };
 test('the app connects its page, passes links to the first instance, and leaves only its bounds', limits, async () => {
   const first = await start();
   const page = await first.getPage();
-  expect(first.events.filter((event) => !['show', 'menu', 'permissions'].includes(event))).toEqual([
+  expect(first.events.filter((event) => !['show', 'menu', 'permissions'].includes(event)).slice(0, 7)).toEqual([
     'schemes',
     'lock',
     'deep links',
@@ -31,7 +31,6 @@ test('the app connects its page, passes links to the first instance, and leaves 
     'handle',
     'window',
     'load',
-    'loaded',
   ]);
   expect(await first.waitFor('schemes')).toMatchObject([
     { scheme: 'quorate-app', privileges: { standard: true, secure: true } },
@@ -39,6 +38,11 @@ test('the app connects its page, passes links to the first instance, and leaves 
   // Only the backend knows this, so it came through the backend's process, the port and the preload script.
   await engineStatus(page).waitFor();
   expect(page.url()).not.toContain('token');
+  await expect.poll(() => standIn.readLog(), { timeout: 30_000 }).toContain('The page has connected.');
+
+  // On a slow machine, the app has offered the browser until now.
+  const earlierEventCount = first.events.length;
+  const listLaterEvents = () => first.events.slice(earlierEventCount);
 
   const second = await start({}, 'quorate://deploy/ovn-raft?nodes=1');
   expect(await second.exited).toBe(0);
@@ -48,7 +52,7 @@ test('the app connects its page, passes links to the first instance, and leaves 
   expect(await form.getByLabel('Nodes').inputValue()).toBe('1');
   // The link disappears from the address, so that a reload does not ask again.
   expect(page.url()).not.toContain('link');
-  expect(first.events.filter((event) => ['show', 'focus'].includes(event))).toEqual(['show', 'focus']);
+  expect(listLaterEvents().filter((event) => ['show', 'focus'].includes(event))).toEqual(['show', 'focus']);
 
   first.send({ do: 'choose', label: 'Quorate Manual' });
   await page.getByRole('dialog', { name: /Manual/i }).waitFor();
@@ -57,7 +61,7 @@ test('the app connects its page, passes links to the first instance, and leaves 
   first.send({ do: 'move', bounds });
   first.send({ do: 'close-window' });
   expect(await first.exited).toBe(0);
-  expect(first.events).not.toContain('dialog');
+  expect(listLaterEvents()).not.toContain('dialog');
   expect(standIn.readLog()).toContain('The backend has exited with 0.');
   expect(standIn.listBackends().filter(isAlive)).toEqual([]);
   expect(await (await start({ DOUBLE_CHROMIUM: '' })).waitFor('window')).toMatchObject(bounds);
@@ -74,6 +78,15 @@ test('from a clone, the app takes no links, and reports and restarts a backend t
   expect(app.events).not.toContain('deep links');
 
   await page.getByRole('button', { name: 'Save diagnostics…' }).click();
+  const driver = await app.drive();
+  await driver.saveAs('/dev/full');
+  expect(await app.answer('OK')).toMatchObject({
+    message: 'The diagnostics were not saved.',
+    detail: 'Cannot write /dev/full: no space left on device.',
+  });
+  app.send({ do: 'choose', label: 'Save Diagnostics…' });
+  await driver.saveAs(join(standIn.folder, 'diagnostics.txt'));
+  expect((await app.answer('Show File')).message).toBe('The diagnostics were saved.');
   const diagnostics = await readFile((await app.waitFor('show file')) as string, 'utf8');
   expect(diagnostics).toContain('Quorate 0.0.0, from a clone');
   expect(diagnostics).toContain('no-engine.sock');
@@ -103,4 +116,34 @@ test('a backend that crashes at its start says why, and is then only started on 
   app.process.kill('SIGTERM');
   expect(await app.exited).toBe(0);
   expect(standIn.readLog()).toMatch(/Quitting because of SIGTERM\.\n.*The backend has exited with 0\./);
+});
+
+test.each([
+  ['before Electron is ready', 'setAboutPanelOptions'],
+  ['after Electron is ready', 'setApplicationMenu'],
+])('an error %s is shown, and the app exits with 1', limits, async (_when, call) => {
+  const app = await start({ DOUBLE_CHROMIUM: '', DOUBLE_FAILS: call });
+  expect(await app.waitFor('error box')).toEqual({
+    title: 'Quorate could not start.',
+    content: `TypeError: ${call} has failed\n\nThe log is ${join(standIn.stateFolder, 'logs', 'desktop.log')}.`,
+  });
+  expect(await app.exited).toBe(1);
+  expect(app.errorLines).toContain(`TypeError: ${call} has failed`);
+  expect(standIn.readLog()).toContain(`The start has failed: TypeError: ${call} has failed\n    at `);
+});
+
+test.each([
+  ['cannot be parsed', 'export {', 'SyntaxError'],
+  ['needs what Electron lacks', 'import { nothing } from "electron";', 'nothing'],
+  ['throws', 'throw new Error("pass" + "word=hunter" + 2);', 'password=$PASSWORD'],
+  ['throws in a callback', 'export const launch = () => new Promise(() => setImmediate(() => { throw 7; }));', '7'],
+])('a main module that %s is reported too', limits, async (_what, source, text) => {
+  const script = join(standIn.folder, 'dist', 'launch.js');
+  const original = await readFile(script);
+  onTestFinished(() => writeFile(script, original));
+  await writeFile(script, source);
+  const app = await start({ DOUBLE_CHROMIUM: '' });
+  const { content } = (await app.waitFor('error box')) as { content: string };
+  expect(content.split('\n')[0]).toContain(text);
+  expect(await app.exited).toBe(1);
 });

@@ -1,56 +1,45 @@
-import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { _electron, expect, test as base, type Page } from '@playwright/test';
+import { expect, test as base, type Page } from '@playwright/test';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
+import type { DesktopDriver } from '../desktop/desktop-driver.ts';
+import { startElectron } from '../desktop/electron-driver.ts';
+import { StandIn } from '../desktop/stand-in.ts';
 import { expectTunnels } from '../engine/tunnels.ts';
-import { ownState, root, startBackend, type Backend } from './backend.ts';
+import { ownState, startBackend, type Backend } from './backend.ts';
 import { objectsOf, sweep, tryInNode } from './docker.ts';
-import { electronBinary } from './electron-binary.ts';
 import { finished } from './runs.ts';
+import { testWindow } from './test-window.ts';
 
-/** Options of a project and of a spec file. */
+/** Options of a spec file. */
 export interface Options {
-  /** Whether the tests of this project run in the browser or in the desktop app. */
-  entryPoint: 'browser' | 'desktop';
   /** Added to the environment of the backend. */
   environment: Readonly<Record<string, string>>;
 }
 
-function ownEnvironment(): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(process.env).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
-  );
+/**
+ * Starts the desktop app: in Electron if `TEST_WINDOW` says so, and otherwise on the stand-in.
+ * @param words further arguments, e.g. a link
+ */
+export async function startDesktop(
+  environment: Readonly<Record<string, string>>,
+  ...words: readonly string[]
+): Promise<DesktopDriver> {
+  if (testWindow === 'electron') return startElectron({ ...ownState, ...environment }, ...words);
+  const standIn = await StandIn.create();
+  try {
+    const driver = await (await standIn.start({ ...ownState, ...environment }, ...words)).drive();
+    return { ...driver, close: () => driver.close().finally(() => standIn.remove()) };
+  } catch (error) {
+    await standIn.remove();
+    throw error;
+  }
 }
 
-/** Starts the desktop app with its own profile. @param words further arguments, e.g. a link */
-export async function startDesktop(environment: Readonly<Record<string, string>>, ...words: readonly string[]) {
-  const profile = await mkdtemp(join(tmpdir(), 'quorate-e2e-'));
-  const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  const app = await _electron.launch({
-    executablePath: electronBinary() ?? '',
-    args: [...asRoot, `--user-data-dir=${profile}`, root, ...words],
-    env: { ...ownEnvironment(), ...ownState, ...environment },
-  });
-  const child = app.process();
-  const exited = once(child, 'exit');
-  const close = async () => {
-    // Playwright's `close` would make the app ask about running labs, whereas a signal ends it without questions.
-    child.kill();
-    await exited;
-    await rm(profile, { recursive: true, force: true });
-  };
-  return { app, page: await app.firstWindow(), close };
-}
-
-/** `page` is a page in Chromium or the window of the desktop app, depending on the project. */
+/** `page` is a page in Chromium, or the window of the desktop app that `TEST_WINDOW` names. */
 export const test = base.extend<Options>({
-  entryPoint: ['browser', { option: true }],
   environment: [{}, { option: true }],
-  page: async ({ page, entryPoint, environment }, use) => {
-    if (entryPoint === 'browser') return use(page);
+  page: async ({ page, environment }, use) => {
+    if (testWindow === null) return use(page);
     const desktop = await startDesktop(environment);
     await use(desktop.page);
     await desktop.close();
@@ -130,8 +119,10 @@ export function useApp(environment: Readonly<Record<string, string>> = {}): App 
     },
     log: () => running().log(),
     open: async (page, route = '/') => {
-      if (page.url().startsWith('app:')) await page.evaluate((hash) => (location.hash = hash), route);
-      else {
+      if (testWindow !== null) {
+        await expect(page.getByRole('banner')).toBeVisible({ timeout: 60_000 });
+        await page.evaluate((hash) => (location.hash = hash), route);
+      } else {
         // The lab of another test can add a network at this moment, which cancels the request.
         await expect(() => page.goto(running().address(route))).toPass({ timeout: 60_000 });
         await loaded(page);

@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   buildDeployLink,
   deployAndType,
@@ -8,6 +10,7 @@ import {
 import { isAlive, StandIn, type StandInApp } from '../desktop/stand-in.ts';
 import { expect, freshName, test } from './app.ts';
 import { sweep } from './docker.ts';
+import { LabPage } from './lab-page.ts';
 
 /** The steps of electron.spec.ts on the stand-in for Electron, and the ways to quit that follow from them. */
 test.describe.configure({ mode: 'serial', timeout: 900_000 });
@@ -31,10 +34,9 @@ async function openLab(app: StandInApp) {
 
 test('the app deploys a lab, opens a terminal, and rolls back a run when it quits @browser', async () => {
   const app = await standIn.start(environment, buildDeployLink(lab));
-  const page = await app.getPage();
-  await deployAndType(page, lab);
-  const requestQuit = async () => app.send({ do: 'close-window' });
-  await quitDuringRun({ page, requestQuit, answer: (button) => app.answer(button), exited: app.exited }, lab);
+  const driver = await app.drive();
+  await deployAndType(driver.page, lab);
+  await quitDuringRun(driver, lab);
   expect(await app.exited).toBe(0);
 });
 
@@ -48,8 +50,31 @@ test('the backend rolls back a run after the main process was killed @browser', 
   await standIn.reset();
 });
 
-test('the app notifies of the end of a run, and stops the lab when it quits @browser', async () => {
+test('the app saves the data of a lab, and a full disk costs only another try @browser', async () => {
   const app = await standIn.start(environment);
+  const page = await openLab(app);
+  const { saveAs, close } = await app.drive();
+  const labPage = new LabPage(page);
+  await labPage.ready();
+  await labPage.ofLab('Save data…');
+  const dialog = page.getByRole('dialog');
+  const press = (name: string) => dialog.getByRole('button', { name }).click({ timeout: 120_000 });
+  await press('Save as…');
+  await saveAs(null);
+  await press('Save as…');
+  await saveAs('/dev/full');
+  await expect(dialog).toContainText('Cannot write /dev/full: no space left on device.');
+
+  await press('Try again');
+  await press('Save as…');
+  await saveAs(join(standIn.folder, 'mine.backup'));
+  await expect(page.getByText(`Saved the data of ${lab} as mine.backup`)).toBeVisible();
+  expect(await readFile(join(standIn.folder, 'mine.backup'), 'utf8')).toContain('OVN_Northbound');
+  await close();
+});
+
+test('the app notifies of the end of a run, and stops the lab when it quits @browser', async () => {
+  const app = await standIn.start({ ...environment, DOUBLE_FAILS: 'notification' });
   const page = await openLab(app);
   await startLongExperiment(page, lab, '12s');
   await page.evaluate(() => (location.hash = '#/results'));
@@ -57,12 +82,16 @@ test('the app notifies of the end of a run, and stops the lab when it quits @bro
     title: expect.stringContaining('Long outage'),
     body: 'Finished.',
   });
+  await app.waitFor('bounce');
+  expect(standIn.readLog()).toContain('A notification was not shown: The app is not signed.');
   app.send({ do: 'click-notification' });
   await expect(page).toHaveURL(new RegExp(`#/lab/${lab}$`));
 
   app.send({ do: 'close-window' });
-  expect(await app.waitFor('dialog')).toMatchObject({ message: 'A lab keeps running after Quorate quits.' });
-  expect((await app.answer('Stop the Lab')).detail).toContain(lab);
+  expect(await app.answer('Stop the Lab')).toMatchObject({
+    message: 'A lab keeps running after Quorate quits.',
+    detail: expect.stringContaining(lab),
+  });
   expect(await app.exited).toBe(0);
   const running = await Promise.all(['node-1', 'node-2', 'node-3'].map((node) => isNodeRunning(lab, node)));
   expect(running).toEqual([false, false, false]);
