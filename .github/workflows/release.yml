@@ -51,6 +51,11 @@ jobs:
             echo "More than one artifact has these files: $twice" >&2
             exit 1
           fi
+          renamed=$(find artifacts -type f -printf '%f\n' | grep '[^A-Za-z0-9._-]' || true)
+          if [ -n "$renamed" ]; then
+            echo "GitHub would rename these files, and their checksums would name others: $renamed" >&2
+            exit 1
+          fi
           mkdir release
           find artifacts -type f -exec mv --target-directory=release {} +
       - uses: actions/setup-node@v6
