@@ -1,4 +1,4 @@
-import { LabError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
 import type { ChosenFile, DesktopSaving } from '../../shared/model/desktop-save.ts';
 import { fromBase64, toBase64 } from './base64.ts';
 import type { Shell } from './shell.svelte.ts';
@@ -7,6 +7,9 @@ import { words } from './words.ts';
 
 /** The size of the parts in which a text or an image is written. */
 const partBytes = 2 ** 20;
+
+/** The toast about the last failed save. It would stay open, and contradict the next try. */
+let failureToastId: number | null = null;
 
 /** Where a file of any size is saved. */
 export interface SaveTarget {
@@ -45,18 +48,20 @@ export const buildSaveToast = ({ name, isDownload }: SaveTarget, savedTitle: str
  * @param content a text, an image, or parts in Base64
  */
 export async function saveFile(
-  shell: Pick<Shell, 'desktop' | 'toasts' | 'awaitOrShowError'>,
+  shell: Pick<Shell, 'desktop' | 'toasts' | 'showError'>,
   suggestedName: string,
   content: string | Blob | AsyncIterable<string>,
 ): Promise<void> {
-  const save = async () => {
+  if (failureToastId !== null) shell.toasts.close(failureToastId);
+  try {
     const target = await chooseSaveTarget(shell, suggestedName);
     if (target === null) return;
     const isWhole = typeof content === 'string' || content instanceof Blob;
     await target.write(isWhole ? splitIntoParts(new Blob([content])) : content);
     if (!target.isDownload) shell.toasts.show({ mark: 'ok', title: words.common.saved(target.name) });
-  };
-  await shell.awaitOrShowError(save());
+  } catch (thrown) {
+    failureToastId = shell.showError(toWireError(thrown));
+  }
 }
 
 async function* splitIntoParts(content: Blob): AsyncGenerator<string> {

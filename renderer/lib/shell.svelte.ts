@@ -119,9 +119,10 @@ export class Shell {
     }
   }
 
-  showError(error: WireError): void {
-    if (error.code === 'cancelled') return;
-    this.toasts.show({ mark: 'danger', title: error.message, ...(error.fix === undefined ? {} : { note: error.fix }) });
+  /** Shows an error in a toast, unless it only says that the user has cancelled. @returns the toast's id, or null */
+  showError({ code, message, fix }: WireError): number | null {
+    if (code === 'cancelled') return null;
+    return this.toasts.show({ mark: 'danger', title: message, ...(fix === undefined ? {} : { note: fix }) });
   }
 }
 

@@ -99,6 +99,7 @@ test.describe('the desktop app without an engine', () => {
     await writeFile(join(saved, 'mine.pcap'), 'an older file');
     await saveAs(join(saved, 'mine.pcap'));
     await expect(success).toHaveText('Saved mine.pcap');
+    await expect(failure).toBeHidden();
     const packets = await readFile(join(releasedState, 'results', 'packets', `${capture}.pcap`));
     expect(await readFile(join(saved, 'mine.pcap'))).toEqual(packets);
     expect(await readdir(saved)).toEqual(['mine.pcap']);
