@@ -1,2 +1,2 @@
 // The command `quorate` that an AppImage of version 0.5.0 or earlier has installed loads this path.
-import('../../app/dist/cli.js');
+void import('../../app/dist/cli.js');
