@@ -7,7 +7,7 @@ import { LogFile } from './log-file.ts';
 
 /**
  * The entry point of the desktop app. It only loads the bundle of `launch.ts`, and makes sure that a failed start is
- * shown and ends the process. Electron itself would leave a process without a window (its lib/browser/init.ts).
+ * shown and ends the process. Electron itself would leave a process without a window.
  */
 let hasFailed = false;
 

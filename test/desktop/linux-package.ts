@@ -14,7 +14,7 @@ const fuseCount = Object.values(FuseV1Options).filter((value) => typeof value ==
 
 /**
  * Takes the place of Electron's binary. Like that, it runs as Node if the variable says so, and otherwise runs the
- * `main` of `resources/app/package.json` (Electron's lib/browser/init.ts).
+ * `main` of `resources/app/package.json`.
  */
 const programScript = `#!/bin/sh
 [ "$ELECTRON_RUN_AS_NODE" = 1 ] && exec '${process.execPath}' "$@"
