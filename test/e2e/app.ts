@@ -103,15 +103,18 @@ export function useApp(environment: Readonly<Record<string, string>> = {}): App 
     }
   });
   test.afterAll(async () => {
-    await Promise.all([...labs].map((lab) => sweep(lab)));
-    // A snapshot would keep the name of its lab taken.
-    const { client } = running();
-    for (const lab of labs)
-      for (const { name } of await client.call('snapshot.list', { lab }))
-        await client.call('snapshot.remove', { lab, name });
-    labs.clear();
-    await running().close();
-    backend = null;
+    try {
+      await Promise.all([...labs].map((lab) => sweep(lab)));
+      // A snapshot would keep the name of its lab taken.
+      const { client } = running();
+      for (const lab of labs)
+        for (const { name } of await client.call('snapshot.list', { lab }))
+          await client.call('snapshot.remove', { lab, name });
+    } finally {
+      labs.clear();
+      await running().close();
+      backend = null;
+    }
   });
   return {
     get client() {

@@ -17,6 +17,9 @@ import { finished } from './runs.ts';
 const stateFolder = join(tmpdir(), freshName('state'));
 const app = useApp({ XDG_STATE_HOME: stateFolder });
 test.afterAll(() => rmSync(stateFolder, { recursive: true, force: true }));
+// The backend's own clean-up, which comes first, lists the snapshots on all remotes.
+let scriptedRemote: ScriptedIncus | undefined;
+test.afterAll(() => scriptedRemote?.close());
 
 async function chooseFile(page: Page, click: () => Promise<void>, name: string, buffer: Buffer): Promise<void> {
   const chooser = page.waitForEvent('filechooser');
@@ -132,6 +135,7 @@ test('a lab is used from the app as from the command line @browser', async ({ pa
 test('a remote is added in the deploy dialog, which then chooses it @browser', async ({ page }) => {
   // The cluster is a scripted HTTPS server. test/engine/hosts.test.ts adds a real one, with the same code.
   const incus = await ScriptedIncus.open();
+  scriptedRemote = incus;
   const restrictions = { restricted: 'true', 'restricted.cluster.target': 'allow', 'restricted.networks.access': 'n1' };
   const member = { server_name: 'm1', url: `https://${incus.remote.addresses[0]}`, status: 'Online', message: '' };
   const replies: Readonly<Record<string, IncusReply>> = {
@@ -146,23 +150,19 @@ test('a remote is added in the deploy dialog, which then chooses it @browser', a
   const token = Buffer.from(JSON.stringify({ client_name: 'e2e', addresses, fingerprint, secret: 's' })).toString(
     'base64',
   );
-  try {
-    await app.open(page);
-    await page
-      .getByRole('button', { name: /^Options.*PostgreSQL/ })
-      .first()
-      .click();
-    await page.getByRole('button', { name: 'Add a remote…' }).click();
-    const dialog = page.getByRole('dialog', { name: 'Add a remote' });
-    await dialog.getByLabel('Name').fill('rack');
-    await dialog.getByLabel('Trust token').fill(token);
-    await page.keyboard.press('Enter');
-    await expect(dialog).toContainText('Incus 6.0.4 is ready');
-    await dialog.getByRole('button', { name: 'Close' }).click();
-    await expect(page.getByRole('option', { name: 'Incus cluster rack', selected: true })).toBeAttached();
-    expect(await app.client.call('engine.places', {})).toContainEqual(expect.objectContaining({ name: 'incus:rack' }));
-    expect(app.log()).not.toContain(token);
-  } finally {
-    incus.close();
-  }
+  await app.open(page);
+  await page
+    .getByRole('button', { name: /^Options.*PostgreSQL/ })
+    .first()
+    .click();
+  await page.getByRole('button', { name: 'Add a remote…' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Add a remote' });
+  await dialog.getByLabel('Name').fill('rack');
+  await dialog.getByLabel('Trust token').fill(token);
+  await page.keyboard.press('Enter');
+  await expect(dialog).toContainText('Incus 6.0.4 is ready');
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  await expect(page.getByRole('option', { name: 'Incus cluster rack', selected: true })).toBeAttached();
+  expect(await app.client.call('engine.places', {})).toContainEqual(expect.objectContaining({ name: 'incus:rack' }));
+  expect(app.log()).not.toContain(token);
 });
