@@ -2,7 +2,6 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../lib/deferred.ts';
 import { probeEngines } from './probe.ts';
@@ -159,20 +158,21 @@ describe('detectEngine', () => {
       const sockets = ['first.sock', 'second.sock'].map((name) => join(home, name));
       await serve(sockets[0] ?? '', engine('Engine'));
       const { requested } = await serveSleeping(sockets[1] ?? '');
-      const timers = vi.spyOn(globalThis, 'setTimeout');
+      // A probe closes its connection when it has its result.
+      const firstHasResponded = new Promise((resolve) =>
+        servers[0]?.once('connection', (socket) => socket.once('close', resolve)),
+      );
       const candidates = sockets.map(
         (socketPath) =>
           ({ kind: 'docker', targetName: 'docker', displayAddress: socketPath, endpoint: { socketPath } }) as const,
       );
       const probing = probeEngines(candidates, host({}));
-      await requested;
-      while (!timers.mock.calls.some(([, delay]) => delay === 6000)) await setImmediate();
+      await Promise.all([requested, firstHasResponded]);
       await vi.advanceTimersByTimeAsync(6000);
       expect(await probing).toMatchObject([
         { result: { health: { state: 'ready' } } },
         { result: { outcome: 'silent', reason: 'no response within 6 s' } },
       ]);
-      timers.mockRestore();
     });
   });
 
