@@ -1,6 +1,7 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { getExitCodeForError } from '../../electron/cli/process/exit-code.ts';
 import { labelKeys } from '../../electron/engines/labels.ts';
+import * as owner from '../../electron/engines/owner.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName } from '../../electron/engines/snapshot-names.ts';
 import { toWireError } from '../../shared/errors.ts';
 import { runCommandLineInProcess } from '../fakes/cli/command-line.ts';
@@ -115,6 +116,12 @@ it.each(snapshots)(
   'lists a snapshot of $recipe from $release, and creates its lab again',
   async ({ release, recipe, volumes, listed }) => {
     if (recipe === 'mine') await backend.restartWithState();
+    // The recipe's version of that release is only approved for the lab's owner.
+    const { isOwnedByUser } = owner;
+    const asOwner = vi
+      .spyOn(owner, 'isOwnedByUser')
+      .mockImplementation((labels) => isOwnedByUser(labels, { name: 'user@laptop', findId: () => null }));
+    onTestFinished(() => asOwner.mockRestore());
     const stored = getReleasedLab(recipe, release);
     const { engine } = backend;
     await backend.save(saved.name, volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '', await load(stored));
