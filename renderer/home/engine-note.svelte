@@ -8,8 +8,8 @@
   import Notice from '../parts/notice.svelte';
 
   /**
-   * A warning on the home page about a problem of a container engine that responds, with the command that fixes it and a
-   * button to check again.
+   * A notice on the home page about a problem of a container engine that responds, with the command that fixes it and
+   * a button to check again.
    */
   interface Props {
     /** The problem that the engine's health check has found. */

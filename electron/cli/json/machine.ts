@@ -1,11 +1,24 @@
-import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
+import type { EngineHealth, EngineTargetInfo, NodeCheck } from '../../../shared/model/engine.ts';
+import type { KernelCheck } from '../../../shared/model/link.ts';
 import type { ImageState } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { RemovedImage, StoredImage } from '../../../shared/model/stored-image.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { JsonKeys } from '../../core/public-json/keys.ts';
-import type { TargetPreflight } from '../machine/preflight.ts';
 import { snapshotKeys } from './labs.ts';
+
+/** The preflight check of one engine target, as `quorate doctor` reports it. */
+export interface TargetPreflight {
+  /** The name of the engine target (`EngineTargetInfo.name`). */
+  readonly place: string;
+  /** What was tried for nodes, or null if nothing was. */
+  readonly nodeChecks: readonly NodeCheck[] | null;
+  /** What was tried for link faults and captures, or null if nothing was. */
+  readonly checks: readonly KernelCheck[] | null;
+  readonly whyNotRun?: string;
+  /** The target's health with this result. */
+  readonly health: EngineHealth;
+}
 
 /**
  * The findings of `quorate doctor` about the engine, its images and snapshots, and the preflight check of each engine

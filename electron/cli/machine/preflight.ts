@@ -1,21 +1,9 @@
 import { toWireError } from '../../../shared/errors.ts';
-import type { EngineHealth, EngineTargetInfo, NodeCheck, PreflightCheck } from '../../../shared/model/engine.ts';
+import type { EngineTargetInfo, NodeCheck, PreflightCheck } from '../../../shared/model/engine.ts';
 import { kernelAbilities, type KernelCheck } from '../../../shared/model/link.ts';
 import type { CliContext } from '../cli.ts';
+import type { TargetPreflight } from '../json/machine.ts';
 import { withSidecarBuildProgress } from '../labs/link.ts';
-
-/** The preflight check of one engine target, as `quorate doctor` reports it. */
-export interface TargetPreflight {
-  /** The name of the engine target (`EngineTargetInfo.name`). */
-  readonly place: string;
-  /** What was tried for nodes, or null if nothing was. */
-  readonly nodeChecks: readonly NodeCheck[] | null;
-  /** What was tried for link faults and captures, or null if nothing was. */
-  readonly checks: readonly KernelCheck[] | null;
-  readonly whyNotRun?: string;
-  /** The target's health with this result. */
-  readonly health: EngineHealth;
-}
 
 const abilityLabels: Readonly<Record<PreflightCheck['ability'], string>> = {
   start: 'start with the settings of a node',

@@ -54,6 +54,6 @@ async function tryBuildingSidecarImage({ engine, images }: PreflightStepDeps, ta
 function summarise(result: PreflightResult | null): string {
   if (result === null) return 'not tested';
   if (result.whyNotRun !== undefined) return `not tested: ${result.whyNotRun}`;
-  if (result.checks.some(({ works }) => !works)) return 'a feature is missing; `quorate doctor` has the fix';
+  if (result.checks.some(({ works }) => !works)) return 'a feature is missing; Home and `quorate doctor` have the fix';
   return lacksLinkChecks(result) ? 'signals and the tun device work' : 'signals, the tun device and link faults work';
 }
