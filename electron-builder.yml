@@ -58,10 +58,21 @@ linux:
   extraResources:
     - from: resources/desktop/former-cli.js
       to: cli/dist/cli.js
+# Electron's binary does not load without ALSA and GBM, which the default dependencies lack. fpm reads no option after
+# the first path.
 deb:
-  fpm: &command [resources/desktop/quorate=/usr/bin/quorate]
+  fpm:
+    - --depends=libasound2t64 | libasound2
+    - --depends=libgbm1
+    - &command resources/desktop/quorate=/usr/bin/quorate
 rpm:
-  fpm: *command
+  fpm:
+    - --depends=libasound.so.2()(64bit)
+    - --depends=libgbm.so.1()(64bit)
+    # These links would conflict with those of any other app that has the same Electron.
+    - --rpm-rpmbuild-define=_build_id_links none
+    - --rpm-posttrans=resources/desktop/restore-link.sh
+    - *command
 mac:
   category: public.app-category.developer-tools
   icon: resources/icons/icon.png

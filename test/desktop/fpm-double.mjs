@@ -17,6 +17,10 @@ for (const [, from, to] of args.map((arg) => /^([^-=][^=]*)=(\/.+)$/.exec(arg)).
 }
 const fields = { Package: 'name', Version: 'version', Architecture: 'architecture', Maintainer: 'maintainer' };
 const control = Object.entries(fields).map(([field, name]) => `${field}: ${option(name)}\n`);
+const depends = args.flatMap((arg, index) =>
+  args[index - 1] === '-d' ? arg : (/^--depends=(.*)/.exec(arg)?.[1] ?? []),
+);
+control.push(`Depends: ${depends.join(', ')}\n`);
 mkdirSync(join(tree, 'DEBIAN'));
 writeFileSync(join(tree, 'DEBIAN', 'control'), `${control.join('')}Description: ${option('description')}\n`);
 for (const [script, name] of Object.entries({ postinst: 'after-install', postrm: 'after-remove' }))

@@ -40,6 +40,7 @@ export async function buildAndUnpackPackage(targetFolder: string): Promise<strin
     });
     const [name = ''] = (await readdir(output)).filter((file) => file.endsWith('.deb'));
     await run('dpkg-deb', ['--extract', join(output, name), targetFolder]);
+    await run('dpkg-deb', ['--control', join(output, name), join(targetFolder, 'DEBIAN')]);
     return join(targetFolder, 'opt', 'Quorate', 'quorate-desktop');
   } finally {
     await rm(work, { recursive: true, force: true });

@@ -62,6 +62,13 @@ test('app-builder-lib accepts the configuration, and the fuses are set as the ap
   });
 });
 
+test("the package depends on the libraries of Electron that electron-builder's defaults lack @browser", async () => {
+  const control = await readFile(join(standIn.folder, 'DEBIAN', 'control'), 'utf8');
+  expect(/^Depends: (.*)$/m.exec(control)?.[1]?.split(', ')).toEqual(
+    expect.arrayContaining(['libgtk-3-0', 'libasound2t64 | libasound2', 'libgbm1']),
+  );
+});
+
 test('the package has one tree of plain files, with the resources of the checkout and no sources @browser', async () => {
   const files = await listFiles(inPackage('resources'));
   expect(files.filter((file) => !/^app\/(resources|dist\/(renderer|packages))\//.test(file))).toEqual([
