@@ -65,6 +65,9 @@ jobs:
         run: |
           npm install --global --prefix installed ./release/quorate-*.tgz
           installed/bin/quorate recipes
+      - if: github.ref_type == 'tag'
+        name: Compare the tag with the packages' version
+        run: ls "release/quorate-${GITHUB_REF_NAME#v}.tgz"
       - run: sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .
         working-directory: release
       - if: github.ref_type == 'tag'
