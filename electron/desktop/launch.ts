@@ -1,4 +1,5 @@
 import { app, clipboard, MessageChannelMain, protocol, session, shell, type WebContents } from 'electron';
+import { accessSync, constants, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import type { DesktopAction } from '../../shared/model/desktop-notice.ts';
@@ -151,7 +152,13 @@ export async function launch(): Promise<void> {
   protocol.registerSchemesAsPrivileged([
     { scheme: appScheme, privileges: { standard: true, secure: true, supportFetchAPI: true } },
   ]);
-  if (!app.requestSingleInstanceLock()) return app.quit();
+  if (!app.requestSingleInstanceLock()) {
+    // Electron gives the same answer if it cannot create the lock.
+    mkdirSync(profile, { recursive: true });
+    accessSync(profile, constants.W_OK);
+    log.write('app', `Another instance uses the profile ${profile}, so this one quits.`);
+    return app.quit();
+  }
   process.on('uncaughtExceptionMonitor', logError('An error was not caught'));
   process.on('unhandledRejection', logError('A promise was rejected, and nothing handled it'));
   // An unpackaged app would register Electron's bare binary as the handler of deep links.

@@ -6,7 +6,7 @@
  * variables. If `DOUBLE_CHROMIUM` is empty, the window has no page.
  */
 import { EventEmitter } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -101,6 +101,7 @@ class App extends EventEmitter {
   isReady = () => this.#ready;
   requestSingleInstanceLock(): boolean {
     const lock = lockFolder;
+    if (statSync(this.getPath('userData'), { throwIfNoEntry: false })?.isFile()) return false;
     try {
       mkdirSync(lock);
     } catch {

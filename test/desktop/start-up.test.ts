@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildCli } from '../engine/quorate.ts';
@@ -130,6 +130,16 @@ test.each([
   expect(await app.exited).toBe(1);
   expect(app.errorLines).toContain(`TypeError: ${call} has failed`);
   expect(standIn.readLog()).toContain(`The start has failed: TypeError: ${call} has failed\n    at `);
+});
+
+test('a profile that cannot be locked is not taken for another instance', limits, async () => {
+  const profile = join(standIn.folder, 'userData');
+  await rm(profile, { recursive: true, force: true });
+  await writeFile(profile, '');
+  onTestFinished(() => rm(profile));
+  const app = await start({ DOUBLE_CHROMIUM: '' });
+  expect(await app.waitFor('error box')).toMatchObject({ content: expect.stringContaining(profile) });
+  expect(await app.exited).toBe(1);
 });
 
 test.each([
