@@ -54,8 +54,9 @@ export class AppWindow {
   }
 
   /** Asks in a dialog over the window. Without a parent, a dialog on macOS would block the main process. */
-  readonly ask: Ask = async ({ buttons, cancelChoice, ...texts }, signal) => {
-    const { response, checkboxChecked } = await dialog.showMessageBox(this.show(), {
+  readonly ask: Ask = async ({ buttons, cancelChoice, staysInBackground = false, ...texts }, signal) => {
+    const parent = (staysInBackground ? this.current : null) ?? this.show();
+    const { response, checkboxChecked } = await dialog.showMessageBox(parent, {
       ...texts,
       title: 'Quorate',
       buttons: buttons.map(([, label]) => label),

@@ -53,6 +53,16 @@ it('leaves a user alone who works in the browser', async () => {
   ]);
 });
 
+it('does not raise the window over the browser that it has opened', async () => {
+  const raisesWindow: boolean[] = [];
+  const ask: BrowserOfferDeps['ask'] = async ({ buttons, cancelChoice, staysInBackground }) => {
+    const isFirst = raisesWindow.push(staysInBackground !== true) === 1;
+    return { choice: (isFirst ? buttons[0]?.[0] : undefined) ?? cancelChoice, isChecked: false };
+  };
+  await offer([], { ask });
+  expect(raisesWindow).toEqual([true, false]);
+});
+
 it('says why the browser cannot be used', async () => {
   const serve = () => Promise.reject(new Error('The backend has stopped.'));
   expect(await offer(['open', 'quit'], { serve })).toEqual([

@@ -39,6 +39,7 @@ const buildQuestion = (detail: string): Question<Choice> => ({
     ['wait', 'Wait'],
   ],
   cancelChoice: 'wait',
+  staysInBackground: detail !== introduction,
 });
 
 /**

@@ -8,6 +8,8 @@ export interface Question<Choice extends string> {
   /** The choice that Escape and closing the dialog make. */
   readonly cancelChoice: NoInfer<Choice>;
   readonly checkboxLabel?: string;
+  /** Leaves the window where it is, because the user has just been sent to another program. */
+  readonly staysInBackground?: boolean;
 }
 
 /** Shows a question. If the signal aborts, the dialog closes with its `cancelChoice`. */
