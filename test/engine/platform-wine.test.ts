@@ -32,7 +32,8 @@ function defineTests(other: () => OtherEngine): void {
 
   it('deploys a lab through the named pipe', async () => {
     expect((await wine.node(['--print', 'process.platform'])).stdout.trim()).toBe('win32');
-    await expectSuccess('deploy', 'ovn-raft', '--name', lab);
+    const { stderr } = await expectSuccess('deploy', 'ovn-raft', '--name', lab);
+    expect(stderr).toMatch(/Test the engine .* work$/m);
     await expectQuorateSucceeds('wait', lab);
   });
 
