@@ -19,6 +19,11 @@ const rootless: DebianPackages = {
   suite: 'forky',
   packages: [...systemPackages, ...network, ...docker, ...rootlessKit],
 };
+/** Not an engine, but the emulator in which `debian-vm/` boots a system that has one. */
+const emulator: DebianPackages = {
+  suite: 'trixie',
+  packages: [...systemPackages, 'iproute2', 'catatonit', 'grep', 'socat', 'qemu-system-x86'],
+};
 
 /**
  * The container engines that tests can run in addition to the machine's own, by the names that `serve.sh` knows.
@@ -27,6 +32,7 @@ const rootless: DebianPackages = {
 export const otherEngineCatalog = {
   docker: { kind: 'docker', oldest: 28, from: testing },
   'docker-rootless': { kind: 'docker', oldest: 28, from: rootless },
+  'debian-vm': { kind: 'docker', oldest: 26, from: emulator },
   podman: { kind: 'podman', oldest: 5, from: stable },
   'podman-rootless': { kind: 'podman', oldest: 5, from: testing },
   'podman-cgroup-v1': { kind: 'podman', oldest: 5, from: stable },

@@ -28,17 +28,31 @@ export async function ensureDebianTree({ suite, packages }: DebianPackages): Pro
     .update(await readFile(script))
     .update(packages.join(' '));
   const tree = join(engineCacheFolder, `${suite}-${hash.digest('hex').slice(0, 8)}`);
-  if (existsSync(tree)) return tree;
+  await fillFromMirror(tree, suite, script, [suite, ...packages]);
+  return tree;
+}
+
+/**
+ * Has a script create a folder of the cache from Debian's packages, unless the folder exists.
+ * @param args the script's arguments after the folder and the mirror
+ * @throws EngineUnavailableError if there is no mirror, or the script fails
+ */
+export async function fillFromMirror(
+  folder: string,
+  suite: string,
+  scriptPath: string,
+  args: readonly string[],
+): Promise<void> {
+  if (existsSync(folder)) return;
   const mirror = await findDebianMirror();
   await mkdir(engineCacheFolder, { recursive: true });
   try {
-    await run('sh', [script, tree, mirror, suite, ...packages], { timeout: 600_000 });
+    await run('sh', [scriptPath, folder, mirror, ...args], { timeout: 600_000 });
   } catch (cause) {
     const { stderr = '', killed = false } = cause as { stderr?: string; killed?: boolean };
     const why = killed ? 'not within 10 minutes' : stderr.trim().split('\n').slice(-3).join(' ');
     throw new EngineUnavailableError(`the packages of Debian ${suite} could not be downloaded: ${why}`, { cause });
   }
-  return tree;
 }
 
 /** Returns the URL of the Debian mirror that this machine uses. @throws EngineUnavailableError */

@@ -36,12 +36,14 @@ const victim = 'node-2';
  * Registers tests of a lab's lifecycle on another engine, from deploy to destroy, through the command line. After each
  * repair a client writes a row, the repaired node must have it, and packets must pass through all tunnels.
  * @param settings `KEY=VALUE`
+ * @param defineMore defines further tests of the lab, which run after the trials and before its destroy
  */
 export function testLabLifecycle(
   other: () => OtherEngine,
   kind: string,
   settings: readonly string[],
   trials: readonly LifecycleScenario[],
+  defineMore?: (lab: string) => void,
 ): void {
   const recipe = createRecipeStore().get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
   const lab = `other-${kind}`;
@@ -122,6 +124,8 @@ export function testLabLifecycle(
         await test();
       });
     }
+
+    defineMore?.(lab);
 
     it('leaves nothing behind', async ({ skip }) => {
       skip(!isDeployed, 'The deploy has failed.');

@@ -17,13 +17,17 @@ export interface Laptop {
 }
 
 /** Creates the {@link Laptop} of a machine. `queryEngine` must resolve once the engine has responded. */
-export function createLaptop(machine: HeldMachine, queryEngine: () => Promise<unknown>): Laptop {
+export function createLaptop(
+  machine: HeldMachine,
+  queryEngine: () => Promise<unknown>,
+  startTimeoutMs: number,
+): Laptop {
   const runScript = async (script: string) => {
     const { exitCode, stderr } = await machine.run(['sh', '-ec', script]);
     if (exitCode !== 0) throw new Error(`${script} ended with ${exitCode}: ${stderr}`);
   };
   const waitForEngine = async () => {
-    await machine.waitUntil(() => isSocketListening(machine.socketPath), 90_000);
+    await machine.waitUntil(() => isSocketListening(machine.socketPath), startTimeoutMs);
     await queryEngine();
   };
   return {

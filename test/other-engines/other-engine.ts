@@ -8,6 +8,7 @@ import { thisHost } from '../../electron/lib/host.ts';
 import { otherEngineCatalog, type OtherEngineName } from './catalog.ts';
 import { copyImages, emptyEngine } from './contents.ts';
 import { ensureDebianTree, EngineUnavailableError } from './debian-tree.ts';
+import { ensureGuestDisk, provideGuest } from './debian-vm/debian-vm.ts';
 import { assertCanHoldMachine, holdMachine, type HeldMachine } from './hold-machine.ts';
 import { createLaptop, type Laptop } from './laptop.ts';
 
@@ -78,7 +79,8 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
       timeout: 120_000,
     });
   try {
-    const laptop = createLaptop(held, readVersion);
+    if (name === 'debian-vm') await provideGuest(held);
+    const laptop = createLaptop(held, readVersion, name === 'debian-vm' ? 600_000 : 90_000);
     await laptop.boot();
     const { Version: version } = await readVersion();
     if (!(Number.parseInt(version) >= oldest))
@@ -110,7 +112,8 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
 
 /** Checks that this machine can run an engine, and returns the folder with the engine's unpacked packages. */
 async function prepare(name: OtherEngineName): Promise<string> {
-  await assertCanHoldMachine({ needsUserNamespace: name !== 'docker' && name !== 'podman' });
+  await assertCanHoldMachine({ needsUserNamespace: !['docker', 'podman', 'debian-vm'].includes(name) });
+  if (name === 'debian-vm') await ensureGuestDisk();
   if (name === 'podman-rootless' && !(await readFile('/proc/self/cgroup', 'utf8')).includes('0::'))
     throw new EngineUnavailableError('cgroup v2 is not mounted');
   if (name === 'podman-cgroup-v1' && existsSync('/sys/fs/cgroup/cgroup.controllers'))

@@ -18,6 +18,7 @@ echo "127.0.0.1 localhost $engine" >/etc/hosts
 ip link set lo up
 # This machine has no engine: see test/platforms/.
 [ "$engine" != wine ] || exec sh /engine/run/wine.sh serve
+[ "$engine" != debian-vm ] || exec sh /engine/run/run-qemu.sh
 
 # Some kernels have only a part of nftables.
 if nft --check 'table inet probe { chain probe { fib daddr type local masquerade; }; }' 2>/dev/null; then
