@@ -61,10 +61,15 @@ export const buildRecipeCasesPart = (recipes) => ({
 });
 
 /**
- * Wine, a reboot, a user who is not root on the newest Node, and rootless Docker.
+ * Wine, a reboot, a user who is not root on the newest Node, rootless Docker, and Debian 13 in QEMU.
  * @type {Part}
  */
-const platforms = { name: 'platforms', files: 'engine/platform-*', images: 'ovn net', packages: keyring };
+const platforms = {
+  name: 'platforms',
+  files: 'engine/platform-*',
+  images: 'ovn net valkey',
+  packages: `${keyring} mmdebstrap e2fsprogs`,
+};
 
 /**
  * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they run only a sample of their
