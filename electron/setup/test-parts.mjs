@@ -27,7 +27,7 @@ export const everyCommit = {
   files: `
     engine/cli-lab engine/terminals engine/troubles engine/node-base
     engine/recipe-ovn-raft engine/recipe-lxd engine/recipe-postgres engine/recipe-openattic engine/recipe-etcd
-    e2e/first-lab e2e/first-run e2e/electron`,
+    e2e/first-lab e2e/first-run e2e/electron e2e/electron-package`,
   images: 'ovn microovn lxd postgres openattic etcd valkey net',
 };
 
