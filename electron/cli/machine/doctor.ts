@@ -136,7 +136,9 @@ function formatHealthNotes({ notes = [] }: EngineHealth): string[] {
 function formatHealth(health: EngineHealth): string[] {
   const facts = [
     health.engine === null ? '' : `${health.engine} ${health.version ?? ''} (API ${health.apiVersion ?? 'unknown'})`,
-    health.cores === null ? '' : `${health.cores} cores, ${health.memoryMiB ?? '?'} MiB`,
+    health.cores === null
+      ? ''
+      : `${health.cores} ${plural(health.cores, 'core', 'cores')}, ${health.memoryMiB ?? '?'} MiB`,
     health.appArmor === true ? 'AppArmor is enabled for nodes, except in recipes that say otherwise' : '',
   ].filter((fact) => fact !== '');
   return [
