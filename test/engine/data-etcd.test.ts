@@ -90,6 +90,16 @@ ${onSite('etcdctl put value locked; etcdctl user add root:example; etcdctl auth 
     await lab.green();
     expect(await lab.run('node-3', 'ETCDCTL_WRITE_OUT=json bash -c "etcdctl get value" | jq .count')).toBe('1');
 
+    const nodes = ['node-1', 'node-2', 'node-3'];
+    const mistype = 'cp /etc/default/etcdctl /tmp; echo export ETCDCTL_ENDPOINTS=:2397 >/etc/default/etcdctl';
+    await Promise.all(nodes.map((node) => lab.run(node, mistype)));
+    for (const verb of ['save', 'load'])
+      expect(await quorate('data', verb, lab.name, lab.path('saved'), '--yes')).toMatchObject({
+        exitCode: 1,
+        stderr: expect.stringContaining('etcd does not respond at :2397'),
+      });
+    await Promise.all(nodes.map((node) => lab.run(node, 'cp /tmp/etcdctl /etc/default')));
+
     const recipe = parse(await readFile(join(etcdFolder, 'recipe.yaml'), 'utf8')) as { canary: { has: string } };
     const has = `address=$(hostname -I | cut -d' ' -f1) drill=own n=1; (${recipe.canary.has}) >&2 && echo yes || echo no`;
     await lab.run('node-1', "etcdctl put quorate/own/1 ''");
