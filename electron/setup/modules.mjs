@@ -3,8 +3,8 @@ import './check-node.mjs';
 import { createHash } from 'node:crypto';
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { copyFile, mkdir, readdir, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { copyFile, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { runQuietly, SetupError } from './say.mjs';
 import { withLock } from './lock.mjs';
 import { resolveLockfile } from './resolve-lockfile.mjs';
@@ -88,15 +88,13 @@ export function assertProjectWritable(root) {
 
 const isNetworkError = (error) => error.message.includes('npm error network');
 
-const stagingFolderName = '.staging';
-
 /** Installs the packages in a separate folder, and replaces the present ones only when that has succeeded. */
 async function install(root) {
   const modulesFolder = join(root, 'node_modules');
-  const stagingFolder = join(modulesFolder, stagingFolderName);
+  await mkdir(modulesFolder, { recursive: true });
+  // After Ctrl+C, npm goes on for some seconds in the folder of the previous attempt.
+  const stagingFolder = await mkdtemp(join(modulesFolder, '.staging-'));
   const stagedModules = join(stagingFolder, 'node_modules');
-  await rm(stagingFolder, { recursive: true, force: true });
-  await mkdir(stagingFolder, { recursive: true });
   try {
     await stagePackages(root, stagingFolder);
     // From its hidden lockfile, a later `npm install` could copy the addresses into `package-lock.json`.
@@ -106,7 +104,8 @@ async function install(root) {
     if (system === thisSystem) await moveElectronBinary(modulesFolder, stagedModules);
     // The folder itself stays, since it can be a mount point.
     for (const name of await readdir(modulesFolder))
-      if (name !== stagingFolderName) await rm(join(modulesFolder, name), { recursive: true, force: true });
+      if (name !== basename(stagingFolder))
+        await rm(join(modulesFolder, name), { recursive: true, force: true, maxRetries: 10 });
     for (const name of await readdir(stagedModules)) await rename(join(stagedModules, name), join(modulesFolder, name));
   } finally {
     await rm(stagingFolder, { recursive: true, force: true });

@@ -18,6 +18,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 
+const hasStagingFolder = (root: string) =>
+  readdirSync(join(root, 'node_modules')).some((name) => name.startsWith('.staging'));
+
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
 const { ensureModules } = (await import(join(import.meta.dirname, 'modules.mjs'))) as {
   ensureModules(root: string): Promise<string>;
@@ -85,7 +88,7 @@ it('installs from a registry that keeps its tarballs at other addresses', async 
   using one = await project(0, '/files/thing.tgz');
   await ensureModules(one.root);
   expect(existsSync(join(one.root, 'node_modules', 'electron', 'package.json'))).toBe(true);
-  expect(existsSync(join(one.root, 'node_modules', '.staging'))).toBe(false);
+  expect(hasStagingFolder(one.root)).toBe(false);
 });
 
 it('gives up after three interrupted downloads, with the error of npm', async () => {
@@ -133,7 +136,7 @@ it('keeps the installed packages if a new installation fails', async () => {
   writeFileSync(join(one.root, 'package.json'), '{');
   editStamp(one.root, /^\w+/, 'other');
   await expect(ensureModules(one.root)).rejects.toThrow('npm');
-  expect([hasBinary(), existsSync(join(one.root, 'node_modules', '.staging'))]).toEqual([true, false]);
+  expect([hasBinary(), hasStagingFolder(one.root)]).toEqual([true, false]);
 });
 
 /** Runs `ensureModules` as a user who may not write to the project. */
