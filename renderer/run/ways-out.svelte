@@ -34,6 +34,10 @@
   /** Undefined unless the step failed on a single node. */
   const failedNode = $derived(lab?.nodes.find(({ name }) => name === failureLocation));
   const isNodeDown = $derived(failedNode?.state === 'stopped' || failedNode?.state === 'created');
+  /** A deploy that has created nothing leaves nothing to keep or to remove. */
+  const hasNoLab = $derived(
+    run.kind === 'deploy' && run.made.containers + run.made.networks + (lab?.nodes.length ?? 0) === 0,
+  );
 
   /** Retries the run. @param nodeToStart a stopped node that the step needs, which is started first */
   async function retry(nodeToStart?: string): Promise<void> {
@@ -58,6 +62,12 @@
 
   async function keepLabAsItIs(): Promise<void> {
     await shell.awaitOrShowError(shell.client.call('run.keep', { runId: run.id }));
+  }
+
+  async function close(): Promise<void> {
+    const undoing = shell.client.call('run.undo', { runId: run.id });
+    shell.router.go({ page: 'home' });
+    await shell.awaitOrShowError(undoing);
   }
 
   async function undo(): Promise<void> {
@@ -99,9 +109,13 @@
         {words.run.openShellOn(failedNode.name)}
       </Button>
     {/if}
-    <Button small onclick={() => void keepLabAsItIs()}>{words.run.keepAsItIs}</Button>
-    {#if !isDataReplacingRun(run)}
-      <Button small kind="quiet" onclick={() => void undo()}>{words.run.undo}</Button>
+    {#if hasNoLab}
+      <Button small onclick={() => void close()}>{words.common.close}</Button>
+    {:else}
+      <Button small onclick={() => void keepLabAsItIs()}>{words.run.keepAsItIs}</Button>
+      {#if !isDataReplacingRun(run)}
+        <Button small kind="quiet" onclick={() => void undo()}>{words.run.undo}</Button>
+      {/if}
     {/if}
   </div>
 </div>

@@ -109,6 +109,15 @@ test('a failed step shows its output, its cause and what to do, and reveals secr
   await expect(page.getByText('join swordfish')).toBeVisible();
 });
 
+test('a deploy that has failed before it created anything is closed without a question', async ({ page, show }) => {
+  const undone: unknown[] = [];
+  const failed = run('failed', ['done', 'failed', 'todo'], { made: { containers: 0, networks: 0 } });
+  await show({ labs: [], runs: [failed], calls: { 'run.undo': async (input) => void undone.push(input) } }, '#/lab/a');
+  await page.getByRole('button', { name: 'Close', exact: true }).click();
+  await expect.poll(() => undone).toEqual([{ runId: 'run-1' }]);
+  await expect(page.getByRole('heading', { name: 'Deploy a cluster' })).toBeVisible();
+});
+
 test('the page shows immediately that a run is being cancelled', async ({ page, show }) => {
   const asked: string[] = [];
   const cancel = ({ runId }: { runId: string }) => new Promise<void>(() => asked.push(runId));
