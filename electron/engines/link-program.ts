@@ -18,15 +18,18 @@ export const linkSidecarPurpose = 'links';
 /** How long `quorate-links` has to report that its faults are in effect. */
 const readyTimeoutMs = 30_000;
 
+/** The properties of a link fault that decide how it is applied. */
+type FaultKind = Pick<LabLink, 'delayMs' | 'network'> & { readonly rateKbit?: number | undefined };
+
 /**
  * Checks whether a fault is applied on the sending node rather than the receiving one. Frames can only be delayed or
  * throttled at the sender, and the tunnels of a userspace datapath bypass all firewall rules at the receiver.
  */
-const isAppliedAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
+const isAppliedAtSender = ({ delayMs, rateKbit, network }: FaultKind): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';
 
 /** Lists what an engine must support to apply these faults. */
-export const listLinkAbilities = (faults: readonly LabLink[]): readonly EngineAbility[] =>
+export const listLinkAbilities = (faults: readonly FaultKind[]): readonly EngineAbility[] =>
   faults.map((fault) => (isAppliedAtSender(fault) ? 'delay' : 'drop'));
 
 /** Returns the name of the node whose sidecar applies a fault. */

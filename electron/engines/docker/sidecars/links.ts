@@ -81,12 +81,12 @@ export class SidecarLinks implements EngineLinks {
   readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
     const stateBefore = await this.#readLabState(lab);
     const { cli } = this.engine.traits;
-    return planSidecarReplacements(stateBefore, normaliseLinks(edit(listLabFaults(stateBefore))), image).flatMap(
-      ({ newSidecar, obsoleteSidecars }) => [
-        ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
-        ...obsoleteSidecars.map(({ name }) => formatStopCommand(cli, name)),
-      ],
-    );
+    const replacements = planSidecarReplacements(stateBefore, normaliseLinks(edit(listLabFaults(stateBefore))), image);
+    await this.#requireAbilities(replacements);
+    return replacements.flatMap(({ newSidecar, obsoleteSidecars }) => [
+      ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
+      ...obsoleteSidecars.map(({ name }) => formatStopCommand(cli, name)),
+    ]);
   };
 
   /** Starts a node, and reapplies its link faults in its new network namespace. */
@@ -169,6 +169,12 @@ export class SidecarLinks implements EngineLinks {
     };
   }
 
+  /** Refuses, before anything changes, if a new sidecar needs a feature that this engine lacks. */
+  #requireAbilities(replacements: readonly SidecarReplacement[]): Promise<void> {
+    const newFaults = replacements.flatMap(({ newSidecar, faults }) => (newSidecar === null ? [] : faults));
+    return requireEngineAbilities(this.engine, listLinkAbilities(newFaults));
+  }
+
   /**
    * Carries out the replacements, several nodes at a time, and reports each equivalent shell command to `onCommand`.
    */
@@ -177,11 +183,7 @@ export class SidecarLinks implements EngineLinks {
     onCommand?: LinkChangeOptions['onCommand'],
   ): Promise<void> {
     const { traits } = this.engine;
-    // Refuse before anything changes if a new sidecar needs a feature that this engine lacks.
-    await requireEngineAbilities(
-      this.engine,
-      replacements.flatMap(({ newSidecar, faults }) => (newSidecar === null ? [] : listLinkAbilities(faults))),
-    );
+    await this.#requireAbilities(replacements);
     const reportCall = (line: string, call: Promise<unknown>) => {
       onCommand?.(line, call);
       return call;

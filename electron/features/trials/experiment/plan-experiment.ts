@@ -1,5 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { listLinkAbilities } from '../../../engines/link-program.ts';
+import { requireEngineAbilities } from '../../../engines/unsupported-features.ts';
 import { combineValidationErrors } from '../../../lib/files/validation-errors.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
@@ -8,12 +10,14 @@ import { buildTrialRunPlan } from '../run-trial.ts';
 import { readTrialLab, listServingNodes, requireUnsplitDatabase, type TrialLab } from '../trial-lab.ts';
 import { Trial } from '../trial.ts';
 import { ExperimentRun, type ExperimentRunDependencies } from './experiment-run.ts';
+import type { ScheduleStep } from './file/schedule.ts';
 import type { NamedExperiment } from './file/sources.ts';
 import { resolveExperiment, withPlannedClient } from './preview.ts';
 
 /**
  * Validates an experiment against a lab, creates the trial's record, and plans the run.
- * @throws LabError before anything is changed: 'lab/busy', or 'input/*' with all validation errors
+ * @throws LabError before anything is changed: 'lab/busy', 'input/*' with all validation errors, or
+ *   'engine/refused' if the engine cannot apply its link faults
  */
 export async function planExperiment(
   deps: RunsDeps,
@@ -35,6 +39,7 @@ export async function planExperiment(
       firstError.fix === undefined ? {} : { fix: firstError.fix },
     );
   if (firstError !== undefined) throw combineValidationErrors(resolved.errors, resolved.fileName);
+  await requireEngineAbilities(deps.engine, listLinkAbilities(listLinkFaultKinds(resolved.steps, lab)));
   const record = createTrialRecord('experiment', lab.resources, {
     clients: listServingNodes(lab),
     leaders: listInitialLeaders(lab),
@@ -54,6 +59,16 @@ export async function planExperiment(
     ...buildTrialRunPlan(deps, { kind: 'experiment', lab: labName, title }, experimentRun),
     getExperimentView: () => experimentRun.view,
   };
+}
+
+/** Lists the link faults of the steps, each once for every network that it would affect. */
+function listLinkFaultKinds(steps: readonly ScheduleStep[], { view }: TrialLab) {
+  return steps.flatMap((step) => {
+    if (step.kind !== 'link' && step.kind !== 'partition') return [];
+    const fault = step.kind === 'link' ? step.fault : { network: step.network, delayMs: 0 };
+    const networks = fault.network === undefined ? view.networks.map(({ role }) => role) : [fault.network];
+    return networks.map((network) => ({ ...fault, network }));
+  });
 }
 
 /**
