@@ -6,6 +6,7 @@ import { openCapture, type OpenCapture } from '../features/captures/open-capture
 import { Challenges } from '../features/challenges/challenges.ts';
 import { withChallengeConcealment } from '../features/challenges/conceal.ts';
 import { openChallengeRecords } from '../features/challenges/record.ts';
+import { PreflightStore } from '../engines/docker/preflight/store.ts';
 import type { Engines } from '../engines/engine.ts';
 import { EngineTargets } from '../engines/routing/engine-targets.ts';
 import type { EngineWatch } from '../engines/routing/engine-watch.ts';
@@ -233,6 +234,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // Failures are reported in the engine's health.
   health.check().catch(() => undefined);
   const shutdown = new AbortController();
+  if (options.isApp === true) {
+    // Home shows what `quorate doctor` or a deploy in a shell has found.
+    const stopWatching = new PreflightStore(getStateFolder(thisHost())).watch(() => {
+      targets.checkAll().catch(() => undefined);
+    });
+    shutdown.signal.addEventListener('abort', stopWatching, { once: true });
+  }
   // Only closing the workbench rejects this promise.
   const prebuilding =
     options.isApp === true

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { mkdirSync, watch } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -34,6 +35,8 @@ const fileSchema = v.object({
   whyNotRun: v.exactOptional(v.string()),
 });
 
+const folderName = 'preflight';
+
 /** How long deploys do not repeat a check that could not run, which may have waited for its timeout. */
 const retryDelayMs = 24 * 3_600_000;
 
@@ -64,13 +67,29 @@ export class PreflightStore {
     );
   }
 
+  /**
+   * Calls back after any process has changed a result, or never if the folder cannot be watched.
+   * @returns a function that stops watching
+   */
+  watch(onChange: () => void): () => void {
+    const folder = join(this.stateFolder, folderName);
+    try {
+      mkdirSync(folder, { recursive: true, mode: 0o700 });
+      const watcher = watch(folder, { persistent: false }, (_event, name) => name?.endsWith('.next') || onChange());
+      watcher.on('error', () => undefined);
+      return () => watcher.close();
+    } catch {
+      return () => {};
+    }
+  }
+
   /** Returns a name for the engine's test container that differs between state folders, and so between users. */
   getContainerName(): string {
     return `quorate-preflight-${hash(`${hostname()} ${this.stateFolder}`)}`;
   }
 
   #getFile({ identity }: PreflightSubject): StateFile {
-    return new StateFile(join(this.stateFolder, 'preflight', `${hash(identity)}.json`));
+    return new StateFile(join(this.stateFolder, folderName, `${hash(identity)}.json`));
   }
 }
 
