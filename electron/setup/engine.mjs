@@ -57,7 +57,12 @@ export async function ensureEngine(cliPath, kind) {
 }
 
 /** Returns the set-up's status text for an engine that is ready. @param {Health} health */
-const describeReady = (health) => `${health.engine} ${health.version} responds`;
+function describeReady({ engine, version, notes = [] }) {
+  const obstacle = notes.find(({ blocksLabs }) => blocksLabs);
+  const problem =
+    obstacle === undefined ? '' : `, but needs a fix. ${obstacle.message} ${obstacle.why} ${obstacle.fix}`;
+  return `${engine} ${version} responds${problem}`.trimEnd();
+}
 
 /**
  * Whether to start the installed Docker although Podman responds.
