@@ -70,6 +70,8 @@ export type EngineAbility =
 export interface UnsupportedFeature extends Omit<EngineNote, 'blocksLabs'> {
   /** The abilities that are affected. Empty if nothing is certain to fail. */
   readonly missingAbilities: readonly EngineAbility[];
+  /** What to do, in sentences. An error has them in its fix, and a note after `why`. */
+  readonly advice?: string;
 }
 
 /** The description from which an engine creates a network. */

@@ -50,8 +50,13 @@ export function assertEngineSupports(engine: EngineWithTraits, required: readonl
 }
 
 /** Creates the error for a call that needs an unsupported feature. */
-export const createUnsupportedError = ({ message, why, fix: fixCommand }: EngineNote): LabError =>
-  new LabError('engine/refused', `${message} ${why}`.trim(), fixCommand === '' ? {} : { fix: `\`${fixCommand}\`` });
+export function createUnsupportedError(feature: Omit<UnsupportedFeature, 'missingAbilities'>): LabError {
+  const { message, why, advice = '', fix: command, detail } = feature;
+  const fix = joinTexts(advice, command === '' ? '' : `\`${command}\``);
+  return new LabError('engine/refused', joinTexts(message, why), { ...(fix && { fix }), ...(detail && { detail }) });
+}
+
+const joinTexts = (...texts: readonly string[]) => texts.filter((text) => text !== '').join(' ');
 
 /**
  * Converts unsupported features into the notes of an engine's health. This is the only source of notes, so the notes
@@ -63,5 +68,7 @@ export const buildHealthNotes = (features: readonly UnsupportedFeature[]): Pick<
 /** Without one of these, all or most recipes cannot be deployed. */
 const basicAbilities: readonly EngineAbility[] = ['networks', 'nodes', 'signals', 'confined-signals'];
 
-const toNote = ({ missingAbilities, ...note }: UnsupportedFeature): EngineNote =>
-  missingAbilities.some((ability) => basicAbilities.includes(ability)) ? { ...note, blocksLabs: true } : note;
+function toNote({ missingAbilities, advice = '', ...fields }: UnsupportedFeature): EngineNote {
+  const note = { ...fields, why: joinTexts(fields.why, advice) };
+  return missingAbilities.some((ability) => basicAbilities.includes(ability)) ? { ...note, blocksLabs: true } : note;
+}

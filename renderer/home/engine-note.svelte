@@ -1,6 +1,6 @@
 <script lang="ts">
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
-  import type { EngineNote } from '../../shared/model/engine.ts';
+  import type { EngineNoteGroup } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -12,10 +12,11 @@
    * a button to check again.
    */
   interface Props {
-    /** The problem that the engine's health check has found. */
-    note: EngineNote;
+    notes: EngineNoteGroup;
   }
-  let { note }: Props = $props();
+  let { notes }: Props = $props();
+  const note = $derived(notes[0]);
+  const text = $derived([...notes.slice(1).map(({ message }) => message), note.why].join(' '));
   const shell = getShell();
   let isChecking = $state(false);
 
@@ -26,7 +27,8 @@
   }
 </script>
 
-<Notice kind={note.blocksLabs ? 'danger' : 'warn'} title={note.message} text={note.why}>
+<Notice kind={note.blocksLabs ? 'danger' : 'warn'} title={note.message} {text}>
+  {#if note.detail}<p class="sub t12 detail">{words.home.preflightError} <code>{note.detail}</code></p>{/if}
   {#if note.fix !== ''}<div class="fix"><CommandLine command={note.fix} /></div>{/if}
   {#snippet actions()}
     <Button small icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>
@@ -36,6 +38,9 @@
 </Notice>
 
 <style>
+  .detail {
+    overflow-wrap: anywhere;
+  }
   .fix {
     max-width: 560px;
     margin-top: 8px;

@@ -4,6 +4,7 @@
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
+  import { groupEngineNotes } from '../lib/engine-text.ts';
   import { buildResultsRoute } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -42,12 +43,7 @@
 
   const engine = $derived(shell.stores.engine);
   const isEngineUnavailable = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
-  /** The engine's problems that the user can or must do something about. `quorate doctor` also shows the others. */
-  const engineNotes = $derived(
-    (engine?.state === 'ready' ? (engine.notes ?? []) : []).filter(
-      ({ fix, blocksLabs, isFromPreflight }) => fix !== '' || blocksLabs || isFromPreflight,
-    ),
-  );
+  const engineNoteGroups = $derived(engine?.state === 'ready' ? groupEngineNotes(engine.notes ?? []) : []);
   /** E.g. `2 running, 1 needs attention`. */
   const labCountsText = $derived(
     formatLabCounts(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.findPartialRestore(lab)),
@@ -95,7 +91,7 @@
 
 <main class="home" id="main" data-region="main" tabindex="-1">
   {#if engine !== null && isEngineUnavailable}<EngineNotice health={engine} />{/if}
-  {#each engineNotes as note (note.message)}<EngineNote {note} />{/each}
+  {#each engineNoteGroups as notes (notes[0].message)}<EngineNote {notes} />{/each}
   {#each shell.stores.damagedFiles as file (file.path)}<DamagedNote {file} />{/each}
 
   <div class="sections" class:rows={(labCount ?? 0) > maxLabCards} style:--labs={labCount}>

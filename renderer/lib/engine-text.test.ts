@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EngineHealth } from '../../shared/model/engine.ts';
-import { buildEngineStatus, describeEngineProblem } from './engine-text.ts';
+import { buildEngineStatus, describeEngineProblem, groupEngineNotes } from './engine-text.ts';
 
 const health: EngineHealth = {
   state: 'ready',
@@ -48,4 +48,20 @@ test('a notice does not repeat a reason', () => {
     tried: [],
   });
   expect(describeEngineProblem(stopped, 'No container engine found').text).toBe(stopped.message);
+});
+
+test('shows the notes that one command fixes together, and those that block labs first', () => {
+  const note = (message: string, fix: string, flags = {}) => ({ message, why: '', fix, ...flags });
+  const groups = groupEngineNotes([
+    note('no IPv6', ''),
+    note('no delay', 'update'),
+    note('no capture', '', { isFromPreflight: true }),
+    note('no tun', 'update'),
+    note('no signals', '', { blocksLabs: true }),
+  ]);
+  expect(groups.map((notes) => notes.map(({ message }) => message))).toEqual([
+    ['no signals'],
+    ['no delay', 'no tun'],
+    ['no capture'],
+  ]);
 });

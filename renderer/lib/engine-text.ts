@@ -1,4 +1,4 @@
-import { findBlockingNote, type EngineHealth } from '../../shared/model/engine.ts';
+import { findBlockingNote, type EngineHealth, type EngineNote } from '../../shared/model/engine.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 import { formatMemorySize } from './format.ts';
 import { words } from './words.ts';
@@ -65,4 +65,22 @@ export function describeEngineProblem(
   // Each line describes one attempt, e.g. `/var/run/docker.sock: permission denied`.
   const getSocket = (line: string) => line.split(': ')[0] ?? line;
   return { text, tried: tried.filter((line) => !message.includes(line) && !message.includes(getSocket(line))) };
+}
+
+/** The notes about an engine that have the same fix. */
+export type EngineNoteGroup = readonly [EngineNote, ...EngineNote[]];
+
+/**
+ * Selects the notes that the user can or must do something about, and groups those that one command fixes. Groups that
+ * block labs come first. `quorate doctor` also shows the other notes.
+ */
+export function groupEngineNotes(notes: readonly EngineNote[]): readonly EngineNoteGroup[] {
+  const groups = new Map<string, EngineNoteGroup>();
+  for (const note of notes.toSorted((a, b) => Number(b.blocksLabs ?? false) - Number(a.blocksLabs ?? false))) {
+    if (note.fix === '' && !note.blocksLabs && !note.isFromPreflight) continue;
+    const key = note.fix || note.message;
+    const earlierNotes = groups.get(key);
+    groups.set(key, earlierNotes === undefined ? [note] : [...earlierNotes, note]);
+  }
+  return [...groups.values()];
 }

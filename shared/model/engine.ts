@@ -43,6 +43,8 @@ export interface EngineNote {
   readonly blocksLabs?: true;
   /** Set if the preflight check has found the problem. */
   readonly isFromPreflight?: true;
+  /** The error that the preflight check got. */
+  readonly detail?: string;
 }
 
 /** Returns the problem because of which an engine that responds refuses all or most labs, if it has one. */
@@ -53,7 +55,7 @@ export const findBlockingNote = ({ notes }: Pick<EngineHealth, 'notes'>): Engine
  * What the preflight check tries for nodes. `unconfined-signal` is a signal without an AppArmor profile, which is only
  * tried if `signal` has failed with one.
  */
-export const nodeAbilities = ['start', 'signal', 'unconfined-signal', 'tun'] as const;
+export const nodeAbilities = ['start', 'signal', 'unconfined-signal', 'tun', 'packet-socket'] as const;
 
 /** The result of trying one of the {@link nodeAbilities}. */
 export interface NodeCheck extends Omit<KernelCheck, 'ability'> {

@@ -84,9 +84,10 @@ export interface Kernel {
  * - `signal`: its processes can signal each other.
  * - `unconfined-signal`: they can without an AppArmor profile. Only tested if `signal` has failed with one.
  * - `tun`: it can use /dev/net/tun.
+ * - `packet-socket`: it can open a packet socket.
  */
 export interface NodeCheck {
-  readonly ability: 'start' | 'signal' | 'unconfined-signal' | 'tun';
+  readonly ability: 'start' | 'signal' | 'unconfined-signal' | 'tun' | 'packet-socket';
   readonly works: boolean;
   /** The error message of the test, if it failed. */
   readonly why?: string;

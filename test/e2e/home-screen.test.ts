@@ -204,6 +204,7 @@ test("the failures of the engine's preflight check stay until a new check passes
   const links = page.getByRole('group', { name: /link faults do not work/ });
   await expect(links).toContainText('Install a newer kernel');
   await expect(links.getByRole('button')).toHaveAccessibleName('Refresh');
+  await expect(links).toContainText('nft: Could not process rule');
   await links.getByRole('button').click();
   await expect(signals.or(links)).toHaveCount(0);
   await expect(status).toContainText('is ready');

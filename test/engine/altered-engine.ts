@@ -15,7 +15,7 @@ export interface Alterations {
   /** Replaces fields of `GET /info` and `GET /version`. */
   properties?: object;
   /** Changes a container before Docker creates it. An error becomes the response. */
-  onCreate?: ((body: ContainerCreateOptions, name: string) => void) | undefined;
+  onCreate?: ((body: ContainerCreateOptions, name: string) => void | Promise<void>) | undefined;
   /** Is called before Docker gets a request. */
   onRequest?: ((path: string) => void) | undefined;
 }
@@ -37,7 +37,7 @@ export async function serveAlteredEngine(alterations: Alterations) {
     if (path.includes('/containers/create')) {
       const container = (await json(incoming)) as ContainerCreateOptions;
       const name = new URL(path, 'http://docker').searchParams.get('name') ?? '';
-      alterations.onCreate?.(container, name);
+      await alterations.onCreate?.(container, name);
       createdNames.push(name);
       body = JSON.stringify(container);
       headers['content-length'] = String(Buffer.byteLength(body));

@@ -11,7 +11,7 @@ for (const name of ['docker', 'podman'] as const) {
     it('passes the whole preflight check', async () => {
       const { kernels } = await quorateJson<Diagnosis>('doctor');
       const checks = kernels.flatMap(({ nodeChecks, checks }) => [...(nodeChecks ?? []), ...(checks ?? [])]);
-      expect(checks.map(({ works }) => works)).toEqual(Array<boolean>(6).fill(true));
+      expect(checks.map(({ works }) => works)).toEqual(Array<boolean>(7).fill(true));
     });
     testLabLifecycle(other, 'ovn-raft', [], ['kill', 'cut', 'partition']);
     testLabLifecycle(other, 'postgres', [], ['kill', 'cut']);

@@ -42,7 +42,10 @@ await describeOnOtherEngine('debian-vm', ['ovn', 'net'], (other) => {
     expect(engine).toMatchObject({ state: 'ready', version: other().version, appArmor: true });
     expect(engine.notes).toBeUndefined();
     expect(kernels.flatMap(({ nodeChecks, checks }) => [...(nodeChecks ?? []), ...(checks ?? [])])).toEqual(
-      ['start', 'signal', 'tun', 'drop', 'delay', 'capture'].map((ability) => ({ ability, works: true })),
+      ['start', 'signal', 'tun', 'packet-socket', 'drop', 'delay', 'capture'].map((ability) => ({
+        ability,
+        works: true,
+      })),
     );
   });
 

@@ -1,5 +1,8 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ContainerCreateOptions } from 'dockerode';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
@@ -85,16 +88,55 @@ it('refuses the labs whose nodes could not send signals, until that is fixed', a
 
 it('without a tun device, refuses only virtual switches and delays', async () => {
   const alterations: Alterations = { onCreate: hideTun };
-  const { run, deploy } = await openAltered(alterations);
+  const { run, deploy, environment } = await openAltered(alterations);
+  const experimentFile = join(environment.XDG_STATE_HOME, 'delay.yaml');
   const refusal = { exitCode: 1, stderr: expect.stringMatching(/cannot use \/dev\/net\/tun.*modprobe -a tun/s) };
   expect(await deploy('ovn-raft')).toMatchObject(refusal);
   expect((await deploy('postgres', 2)).exitCode).toBe(0);
   expect(await run('doctor')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('tun device: no') });
   expect((await run('link', lab, 'node-1', 'node-2', '--loss', '10%')).exitCode).toBe(0);
+  await writeFile(experimentFile, 'experiment: Slow\nsteps:\n  - link: [node-1, node-2]\n    delay: 20ms\n');
+  const experiment = await run('experiment', lab, experimentFile);
+  expect(experiment).toMatchObject({ ...refusal, stdout: '' });
+  expect(experiment.stderr).not.toContain('✓');
+  expect(await run('link', lab, 'node-1', 'node-2', '--delay', '20ms', '--forecast')).toMatchObject(refusal);
   const delay = () => run('link', lab, 'node-1', 'node-2', '--delay', '20ms');
   expect(await delay()).toMatchObject(refusal);
   alterations.onCreate = undefined;
   expect((await delay()).exitCode).toBe(0);
+});
+
+it('explains a deploy that fails although the stored result was good', async () => {
+  const alterations: Alterations = {};
+  const { run, deploy } = await openAltered(alterations);
+  expect((await run('doctor')).stdout).toContain('tun device: yes');
+  alterations.onCreate = ({ HostConfig: host = {} }) => void (host.Devices = []);
+  expect(await deploy('ovn-raft')).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringMatching(/cannot use \/dev\/net\/tun.*modprobe -a tun/s),
+  });
+  expect(await listLabObjectNames(engine, lab)).toEqual([]);
+});
+
+it('refuses virtual switches without packet sockets', async () => {
+  const { deploy } = await openAltered({
+    onCreate: ({ HostConfig: host = {} }) =>
+      void (host.CapAdd = host.CapAdd.filter((name: string) => name !== 'NET_RAW')),
+  });
+  expect(await deploy('ovn-raft')).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringMatching(/cannot open packet sockets.*seccomp/s),
+  });
+});
+
+it('stores nothing if it is cancelled while the engine does not respond', async () => {
+  const alterations: Alterations = {};
+  const { environment } = await openAltered(alterations);
+  const { child, ended } = startQuorate(['deploy', 'postgres', '--name', lab], environment);
+  alterations.onCreate = () => new Promise(() => child.kill('SIGINT'));
+  const { exitCode, stderr } = await ended;
+  expect([exitCode, stderr]).toEqual([1, expect.not.stringContaining('not tested')]);
+  expect(existsSync(join(environment.XDG_STATE_HOME, 'quorate', 'preflight'))).toBe(false);
 });
 
 it('explains a link fault that fails although the stored result was good', async () => {

@@ -66,7 +66,8 @@ export async function runDoctorCommand(
   const blockingNote = findBlockingNote(health);
   // A deploy would fall back on another container engine.
   const hasUsableEngine = preflights.some((preflight) => findBlockingNote(preflight.health) === undefined);
-  if (blockingNote !== undefined && !hasUsableEngine) throw createUnsupportedError({ ...blockingNote, why: '' });
+  if (blockingNote !== undefined && !hasUsableEngine)
+    throw createUnsupportedError({ message: blockingNote.message, why: '', fix: blockingNote.fix });
   if (failedRemovals.length > 0)
     throw new LabError(
       'engine/refused',

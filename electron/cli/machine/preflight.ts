@@ -10,6 +10,7 @@ const abilityLabels: Readonly<Record<PreflightCheck['ability'], string>> = {
   signal: 'signals between processes',
   'unconfined-signal': 'signals without an AppArmor profile',
   tun: 'tun device',
+  'packet-socket': 'packet sockets',
   drop: 'partitions and loss',
   delay: 'delay, rate and faults of an underlay',
   capture: 'packet capture',

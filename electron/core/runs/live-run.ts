@@ -246,6 +246,8 @@ export class LiveRun {
    * cause.
    */
   async #addCause(error: LabError): Promise<LabError> {
+    const outerCause = await this.plan.findOuterCause?.(error);
+    if (outerCause) return outerCause;
     const { getWarnings } = this.deps;
     if (getWarnings === undefined || this.kind === 'destroy') return error;
     return addFailureCause(error, this.record.steps, () => getWarnings(this.lab));

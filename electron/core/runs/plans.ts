@@ -20,7 +20,7 @@ import {
 import { resolveRecipeAction } from './read-action.ts';
 import { getLabImages } from './node-images.ts';
 import { isActionOffered, planAction } from './possible-action.ts';
-import { withPreflightStep } from './preflight-step.ts';
+import { findEngineCause, withPreflightStep } from './preflight-step.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { resolveImageTags, listNetworkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
@@ -91,12 +91,14 @@ export class RunPlanner {
       return planWithFreeSubnets();
     };
     const followUpFields = this.#buildFollowUpFields(request, /* firstIndex */ 0, createFollowUpList(request));
+    const steps = await planWithFreeSubnets();
     return {
       kind: 'deploy',
       lab,
       title: `Deploy ${lab}`,
-      steps: await planWithFreeSubnets(),
+      steps,
       replan,
+      findOuterCause: (error) => findEngineCause(this.deps.engine, steps, error),
       ...followUpFields,
       onDone: async () => this.deps.recordBaselines?.(this.deps.engine, lab, recipe),
       found: emptyLab.resources,

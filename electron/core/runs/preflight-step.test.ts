@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import { addFakePreflight } from '../../../test/fakes/engines/fake-preflight.ts';
-import { RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
+import { respondPerCommand, RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
 import { withPreflightStep } from './preflight-step.ts';
 
 function createUntested() {
@@ -78,4 +78,16 @@ it('refuses a later deploy only if the check fails again', async () => {
   await expect(fake.runs.validateDeploy(request)).rejects.toMatchObject({ message: 'It cannot.' });
   preflight.missingAbilities = [];
   await expect(fake.runs.validateDeploy(request)).resolves.toMatchObject(request);
+});
+
+it('blames the engine for a failed deploy only if it has lost a feature that the lab needs', async () => {
+  const { fake, preflight } = createUntested();
+  await fake.deploy('microovn');
+  fake.engine.onExec = respondPerCommand(() => ({ exitCode: 1, stderr: 'Cannot find device' }));
+  const deploy = async (name: string) =>
+    (await fake.runs.waitUntilSettled((await fake.runs.deploy({ recipe: 'microovn', name })).runId)).error;
+  preflight.missingAbilities = ['delay'];
+  expect(await deploy('b')).toMatchObject({ code: 'command/failed' });
+  preflight.missingAbilities = ['tun'];
+  expect(await deploy('c')).toMatchObject({ message: 'It cannot.', detail: expect.stringContaining('exit code 1') });
 });

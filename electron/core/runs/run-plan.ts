@@ -56,6 +56,8 @@ export interface RunPlan {
    * @returns null if the steps stay the same
    */
   readonly replan: (cause: LabError | null) => Promise<readonly Step[] | null>;
+  /** Returns a better error for a failed step if its cause lies outside the lab, or else null. */
+  readonly findOuterCause?: (error: LabError) => Promise<LabError | null>;
   /** What `quorate finish` must do if the run is interrupted. It is stored before the first step. */
   readonly resumeRecord?: OpenChange;
   /**

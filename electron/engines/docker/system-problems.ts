@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
+import type { UnsupportedFeature } from '../specs.ts';
 import { findKernelUpdate, isOlderVersion, isOnWsl, type EngineSystem, type SystemFix } from './system.ts';
 
 /** The oldest Linux for each kind of link fault: 5.13 has nftables' flag `owner`, and 5.16 its hook `egress`. */
@@ -14,36 +14,42 @@ export const snapFix: SystemFix = {
 const selinuxDeviceBoolean = 'container_use_devices';
 export const allowDevicesCommand = `sudo setsebool -P ${selinuxDeviceBoolean}=true`;
 
-/** Returns what is missing if a kind of link fault does not work, and the sentence that says so. */
-export const describeMissingLinkFaults = (kind: keyof typeof linkFaultKernels): [readonly EngineAbility[], string] =>
-  kind === 'drop'
-    ? [['drop', 'delay'], 'Partitions and other link faults do not work.']
-    : [
-        ['delay'],
-        'Delays, rate limits and faults of an underlay do not work, so a partition must leave the underlay out.',
-      ];
+/** Describes what is missing if a kind of link fault does not work. */
+export const missingLinkFaults: Readonly<Record<keyof typeof linkFaultKernels, MissingFeature>> = {
+  drop: { missingAbilities: ['drop', 'delay'], message: 'Partitions and other link faults do not work.' },
+  delay: {
+    missingAbilities: ['delay'],
+    message: 'Links cannot be delayed or limited in rate, and those of an underlay can have no faults at all.',
+    workaround: 'Until then, partition a lab that has an underlay in the network mgmt only (`--network mgmt`).',
+  },
+};
+
+/** A feature that an engine can lack, whatever the cause. */
+export interface MissingFeature extends Pick<UnsupportedFeature, 'missingAbilities' | 'message'> {
+  readonly workaround?: string;
+}
+
+/** Combines a missing feature with its fix. */
+export const withFix = (
+  { workaround = '', ...feature }: MissingFeature,
+  { text, command }: SystemFix,
+): UnsupportedFeature => ({ ...feature, why: '', advice: `${text} ${workaround}`.trim(), fix: command });
 
 /** Lists the problems that follow from an engine's system for certain, so that no container has to try them. */
 export function listSystemProblems(system: EngineSystem): readonly UnsupportedFeature[] {
   if (system.runsWindowsContainers)
     return [
-      {
-        missingAbilities: ['networks', 'nodes', 'downloads'],
-        message: 'Docker runs Windows containers, but nodes are Linux containers.',
-        why: 'Switch Docker Desktop to Linux containers.',
-        fix: 'docker desktop engine use linux',
-      },
+      withFix(
+        {
+          missingAbilities: ['networks', 'nodes', 'downloads'],
+          message: 'Docker runs Windows containers, but nodes are Linux containers.',
+        },
+        { text: 'Switch Docker Desktop to Linux containers.', command: 'docker desktop engine use linux' },
+      ),
     ];
+  const message = "Docker's snap cannot start nodes, because its confinement refuses their option no-new-privileges.";
   // Without AppArmor, as in WSL, a snap is not confined (Launchpad bug 1908448).
-  if (system.isSnap && system.hasAppArmor)
-    return [
-      {
-        missingAbilities: ['nodes'],
-        message: "Docker's snap cannot start nodes, because its confinement refuses their option no-new-privileges.",
-        why: snapFix.text,
-        fix: snapFix.command,
-      },
-    ];
+  if (system.isSnap && system.hasAppArmor) return [withFix({ missingAbilities: ['nodes'], message }, snapFix)];
   return listWslProblems(system);
 }
 
@@ -51,9 +57,8 @@ export function listSystemProblems(system: EngineSystem): readonly UnsupportedFe
 function listWslProblems(system: EngineSystem): readonly UnsupportedFeature[] {
   const kind = (['drop', 'delay'] as const).find((one) => isOlderVersion(system.kernel, linkFaultKernels[one]));
   if (!isOnWsl(system) || kind === undefined) return [];
-  const [missingAbilities, message] = describeMissingLinkFaults(kind);
-  const why = `They need Linux ${linkFaultKernels[kind]}, and WSL has ${system.kernel}. Update WSL.`;
-  return [{ missingAbilities, message, why, fix: findKernelUpdate(system)?.command ?? '' }];
+  const text = `Update WSL, because that needs Linux ${linkFaultKernels[kind]}, and WSL has ${system.kernel}.`;
+  return [withFix(missingLinkFaults[kind], { text, command: findKernelUpdate(system)?.command ?? '' })];
 }
 
 /**

@@ -43,6 +43,7 @@ export const homeWords = {
     showImageError: 'Show why…',
     labs: 'Your labs',
     startHere: 'Start here',
+    preflightError: 'The test container got:',
     startHereNote: 'No labs yet. Begin with this walkthrough, or deploy a cluster below',
     legend: {
       name: 'Legend of the drawings',

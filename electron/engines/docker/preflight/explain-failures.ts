@@ -1,62 +1,88 @@
 import type { PreflightCheck } from '../../../../shared/model/engine.ts';
 import type { EngineAbility, UnsupportedFeature } from '../../specs.ts';
 import { findKernelUpdate, isOlderVersion, runOnEngineMachine, type EngineSystem, type SystemFix } from '../system.ts';
-import { allowDevicesCommand, describeMissingLinkFaults, linkFaultKernels, snapFix } from '../system-problems.ts';
+import {
+  allowDevicesCommand,
+  linkFaultKernels,
+  missingLinkFaults,
+  snapFix,
+  withFix,
+  type MissingFeature,
+} from '../system-problems.ts';
 
 /** The first Docker whose AppArmor profile allows signals on the kernels of Ubuntu 26.04 (moby#54099). */
 const dockerWithSignalFix = '29.10.1';
 
-const noFix: SystemFix = { text: '', command: '' };
+/** For a denial whose source is unknown. */
+const restrictionsFix: SystemFix = {
+  text: "Remove what restricts containers beyond the engine's defaults, such as a custom seccomp profile or runtime.",
+  command: '',
+};
+
+/** Whether an error is EPERM or EACCES, in the words of strerror(3). */
+const isDenial = (error: string) => /operation not permitted|permission denied/i.test(error);
+
+type Ability = PreflightCheck['ability'];
 
 /** Turns the failures of a preflight check into unsupported features, each with the fix for the engine's system. */
 export function explainPreflightFailures(
   checks: readonly PreflightCheck[],
   system: EngineSystem,
 ): readonly UnsupportedFeature[] {
-  const works = (wanted: PreflightCheck['ability']) => checks.find(({ ability }) => ability === wanted)?.works;
-  return checks.flatMap(({ ability, works: hasWorked, why = '' }) => {
-    const explain = (missingAbilities: readonly EngineAbility[], message: string, { text, command }: SystemFix) => [
-      {
-        missingAbilities,
-        message,
-        why: `${text} The test container got "${why}".`.trim(),
-        fix: command,
-        isFromPreflight: true as const,
-      },
-    ];
-    if (hasWorked) return [];
-    switch (ability) {
-      case 'start':
-        return explain(['nodes'], `${system.title} does not let nodes start.`, system.isSnap ? snapFix : noFix);
-      case 'signal':
-        return works('unconfined-signal') === true
-          ? explain(
-              ['confined-signals'],
-              'Most labs cannot run, because AppArmor does not let the processes in a node signal each other.',
-              fixAppArmorProfile(system),
-            )
-          : explain(
-              ['signals'],
-              'Labs cannot run, because the processes in a node cannot signal each other.',
-              system.hasAppArmor ? fixAppArmorProfile(system) : (findKernelUpdate(system) ?? noFix),
-            );
-      case 'tun':
-        return explain(
-          ['tun', 'delay'],
-          'Nodes cannot use /dev/net/tun, which virtual switches and delayed links need.',
-          fixTunDevice(system, why),
-        );
-      case 'drop':
-      case 'delay':
-        // Delays need the tun device and nftables too, and one cause gets one note.
-        if (ability === 'delay' && (works('tun') === false || works('drop') === false)) return [];
-        return explain(...describeMissingLinkFaults(ability), fixLinkFaults(system, linkFaultKernels[ability]));
-      case 'capture':
-        return explain(['capture'], 'Packets cannot be captured.', loadModules(system, 'af_packet'));
-      default:
-        return [];
-    }
+  const findCheck = (wanted: Ability) => checks.find(({ ability }) => ability === wanted);
+  return checks.flatMap((check) => {
+    const explanation = check.works ? null : explainFailure(check, findCheck, system);
+    return explanation === null ? [] : [{ ...withFix(...explanation), detail: check.why ?? '', isFromPreflight: true }];
   });
+}
+
+/** Returns null for a failure that follows from another one, so that one cause gets one note. */
+function explainFailure(
+  { ability, why = '' }: PreflightCheck,
+  findCheck: (ability: Ability) => PreflightCheck | undefined,
+  system: EngineSystem,
+): [MissingFeature, SystemFix] | null {
+  const lacks = (message: string, ...missingAbilities: readonly EngineAbility[]) => ({ message, missingAbilities });
+  const hasFailed = (other: Ability) => findCheck(other)?.works === false;
+  switch (ability) {
+    case 'start':
+      return [lacks(`${system.title} does not let nodes start.`, 'nodes'), system.isSnap ? snapFix : restrictionsFix];
+    case 'signal': {
+      const cause = 'the processes in a node';
+      if (findCheck('unconfined-signal')?.works === true)
+        return [
+          lacks(`Most labs cannot run, because AppArmor does not let ${cause} signal each other.`, 'confined-signals'),
+          fixAppArmorProfile(system),
+        ];
+      return [
+        lacks(`Labs cannot run, because ${cause} cannot signal each other.`, 'signals'),
+        system.hasAppArmor && !hasFailed('unconfined-signal') ? fixAppArmorProfile(system) : restrictionsFix,
+      ];
+    }
+    case 'unconfined-signal':
+      return null;
+    case 'tun':
+      return [
+        lacks('Nodes cannot use /dev/net/tun, which virtual switches and delayed links need.', 'tun', 'delay'),
+        fixTunDevice(system, why),
+      ];
+    case 'packet-socket':
+      return [
+        {
+          message: 'Nodes cannot open packet sockets, which virtual switches, link faults and captures need.',
+          missingAbilities: ['net-raw', 'drop', 'delay', 'capture'],
+        },
+        isDenial(why) ? restrictionsFix : loadModules(system, 'af_packet'),
+      ];
+    case 'drop':
+      return [missingLinkFaults.drop, fixLinkFaults(system, linkFaultKernels.drop)];
+    case 'delay':
+      if ((['tun', 'packet-socket', 'drop'] as const).some(hasFailed)) return null;
+      return [missingLinkFaults.delay, fixLinkFaults(system, linkFaultKernels.delay)];
+    case 'capture':
+      if (hasFailed('packet-socket')) return null;
+      return [lacks('Packets cannot be captured.', 'capture'), findKernelUpdate(system) ?? restrictionsFix];
+  }
 }
 
 function fixAppArmorProfile(system: EngineSystem): SystemFix {
@@ -73,7 +99,9 @@ function fixAppArmorProfile(system: EngineSystem): SystemFix {
 }
 
 function fixTunDevice(system: EngineSystem, error: string): SystemFix {
-  if (!/permission denied/i.test(error)) return loadModules(system, 'tun');
+  if (!isDenial(error)) return loadModules(system, 'tun');
+  // The mode of a file and SELinux give EACCES, whereas a cgroup or a missing capability gives EPERM.
+  if (!/permission denied/i.test(error)) return restrictionsFix;
   return system.hasSelinux
     ? runOnEngineMachine(system, 'Let SELinux allow it.', allowDevicesCommand)
     : runOnEngineMachine(system, 'Give the device its usual mode.', 'sudo chmod 666 /dev/net/tun');
@@ -82,7 +110,7 @@ function fixTunDevice(system: EngineSystem, error: string): SystemFix {
 function fixLinkFaults(system: EngineSystem, minimumKernel: string): SystemFix {
   if (!isOlderVersion(system.kernel, minimumKernel))
     return loadModules(system, 'nf_tables sch_ingress cls_bpf act_mirred');
-  const need = `They need Linux ${minimumKernel}, and the engine has ${system.kernel}.`;
+  const need = `That needs Linux ${minimumKernel}, and the engine has ${system.kernel}.`;
   const update = findKernelUpdate(system);
   if (update !== null) return { ...update, text: `${need} ${update.text}` };
   const text = `${need} Install a newer kernel, and restart.`;
@@ -97,6 +125,6 @@ const loadModules = (system: EngineSystem, modules: string): SystemFix =>
   findKernelUpdate(system) ??
   runOnEngineMachine(
     system,
-    "Load the kernel's modules, or restart if the kernel was updated.",
+    'If the kernel was just updated, restart. Otherwise load what is missing, and add it to /etc/modules-load.d.',
     `sudo modprobe -a ${modules}`,
   );

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { PreflightCheck } from '../../../../shared/model/engine.ts';
 import { readEngineFacts } from '../health.ts';
 import { PreflightStore } from './store.ts';
@@ -54,6 +54,13 @@ describe('a stored result', () => {
     expect((await read(ubuntu)).preflight).toBeNull();
   });
 
+  it('is noticed by a process that watches the store', async () => {
+    const onChange = vi.fn();
+    onTestFinished(new PreflightStore(folder).watch(onChange));
+    await readAfter(ubuntu, [failed('signal')]);
+    await vi.waitFor(() => expect(onChange).toHaveBeenCalled(), { timeout: 10_000 });
+  });
+
   it('counts as missing if its file is damaged', async () => {
     await readAfter(ubuntu, [failed('signal')]);
     const [name = ''] = await readdir(join(folder, 'preflight'));
@@ -84,7 +91,7 @@ describe('a failure', () => {
       `${upgrade} docker-ce`,
     ],
     [{ ...ubuntu, OperatingSystem: 'openSUSE Tumbleweed' }, confined, ['confined-signals'], ''],
-    [ubuntu, [failed('signal'), failed('unconfined-signal')], ['signals'], `${upgrade} docker.io`],
+    [ubuntu, [failed('signal'), failed('unconfined-signal')], ['signals'], ''],
     [ubuntu, [failed('start')], ['nodes'], ''],
     [ubuntu, [failed('tun', 'No such device'), failed('delay')], ['tun', 'delay'], 'sudo modprobe -a tun'],
     [
@@ -112,11 +119,17 @@ describe('a failure', () => {
       ['drop', 'delay'],
       'sudo modprobe -a nf_tables sch_ingress cls_bpf act_mirred',
     ],
-    [ubuntu, [failed('capture')], ['capture'], 'sudo modprobe -a af_packet'],
+    [desktop, [failed('capture')], ['capture'], 'docker desktop update'],
+    [
+      ubuntu,
+      [failed('packet-socket', 'Operation not permitted'), failed('delay'), failed('capture')],
+      ['net-raw', 'drop', 'delay', 'capture'],
+      '',
+    ],
   ])('on %j becomes one note with the fix (%#)', async (response, checks, missingAbilities, fix) => {
     const { unsupportedFeatures, health } = await readAfter(response, checks);
     expect(unsupportedFeatures).toMatchObject([{ missingAbilities, fix }]);
-    expect(health.notes).toMatchObject([{ fix, why: expect.stringContaining(checks[0]?.why ?? '') }]);
+    expect(health.notes).toMatchObject([{ fix, why: expect.stringMatching(/\w.*\.$/), detail: checks[0]?.why }]);
   });
 
   it('of signals names the Docker that corrects it, unless the engine is that new', async () => {

@@ -39,6 +39,7 @@ export class DockerPreflight implements EnginePreflight {
         return { checks: [], whyNotRun: message.includes(detail) ? message : `${message} ${detail}` };
       },
     );
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     await this.#publish({ ...result, image });
     return result;
   }

@@ -24,17 +24,20 @@ export interface PreflightContext extends Pick<NodeAccess, 'exec'> {
 
 /** How long the container may take to start, and again to run the script. */
 const timeoutMs = 30_000;
+const cancelGraceMs = 3000;
 
 /**
  * Prints a line for each ability: its name, and `ok` or the error. Commands in a node signal both their own children
  * and the processes that the engine has started, which a security module can label differently.
  */
 const script = `
-try() { if why=$("$1" 2>&1); then echo "$1 ok"; else echo "$1" $why; fi; }
+try() { if why=$("$2" 2>&1); then echo "$1 ok"; else echo "$1" $why; fi; }
 signal() { sleep 20 >/dev/null 2>&1 & kill -TERM $! && kill -0 1; }
 tun() { (exec 3<>/dev/net/tun) && { ! command -v ip >/dev/null || ip tuntap add mode tap name preflight0; }; }
-try signal
-try tun
+packet() { perl -e 'socket my $raw, 17, 3, 0 or print("socket(AF_PACKET): $!"), exit 1'; }
+try signal signal
+try tun tun
+if command -v perl >/dev/null; then try packet-socket packet; fi
 if command -v quorate-links >/dev/null; then quorate-links --check; fi`;
 
 /** The errors with which a node's settings keep a container from starting, whichever image it has. */
@@ -100,15 +103,20 @@ async function runContainer(
   }
 }
 
-/** This call cannot be cancelled, because the engine would create the container anyway. */
+/** A cancelled call first waits a moment for the engine, which creates the container anyway. */
 async function createContainer(
-  { api, kind, containerName: name, image, limits }: PreflightContext,
+  { api, kind, containerName: name, image, limits, signal: cancelSignal }: PreflightContext,
   needs: readonly NodeCapability[],
 ): Promise<string> {
   const labels = { [labelKeys.sidecar]: 'preflight' };
   const node = { name, lab: '', node: '', hostname: 'preflight', image, networks: [], environment: {}, labels };
   const body = buildContainerBody({ ...node, ...limits, needs }, kind);
-  const container = await api.withClient({ purpose: 'create the test container', timeout: 60_000 }, (docker) =>
+  const delayedCancel = new AbortController();
+  const { signal } = delayedCancel;
+  cancelSignal.addEventListener('abort', () => setTimeout(() => delayedCancel.abort(), cancelGraceMs).unref(), {
+    once: true,
+  });
+  const container = await api.withClient({ purpose: 'create the test container', signal }, (docker) =>
     docker.createContainer({
       ...body,
       name,
