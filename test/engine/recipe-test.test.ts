@@ -52,13 +52,13 @@ test.for([
   },
   {
     lie: 'a client that takes a refusal for an acknowledgement',
-    change: ['valkey', 'valkey-cli -e -t 1 -h "$primary" SET', 'valkey-cli -t 1 -h "$primary" SET'],
+    change: ['valkey', '-e -t 1 $primary SET', '-t 1 $primary SET'],
     only: 'verdict/test-4',
     failed: /^verdict\/test-4 \| write \| no writes \| a write was acknowledged, but no node has it$/,
   },
   {
     lie: 'a primary that accepts writes while it hands over',
-    change: ['valkey', 'valkey-cli -e CONFIG SET min-replicas-to-write 99 min-replicas-max-lag 10', ':'],
+    change: ['valkey', /valkey-cli .* min-replicas-to-write 99 .*/, ':'],
     only: 'members/remove-leader',
     failed: /^members\/remove-leader \| remove node-\d \(primary\) \| .* \| it has lost \d+ of \d+ acknowledged/,
   },
