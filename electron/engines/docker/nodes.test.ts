@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { NodeSpec } from '../specs.ts';
-import { buildContainerBody, pauseDockerNode } from './nodes.ts';
+import { buildContainerBody, pauseDockerNode, removeNode } from './nodes.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 const spec: NodeSpec = {
@@ -75,4 +75,19 @@ it.each([
   const other = refusals('no space left', 1);
   await expect(pauseDockerNode(other.api, 'x')).rejects.toMatchObject({ detail: 'no space left' });
   expect(other.asked()).toBe(1);
+});
+
+it("repeats a removal once if Docker could not remove the node's files", async () => {
+  const busy = 'driver "overlay2" failed to remove root filesystem: unlinkat /x: directory not empty';
+  const remove = async (...refusals: string[]) => {
+    const json = async ({ method }: { readonly method: string }) => {
+      const detail = method === 'DELETE' ? refusals.shift() : undefined;
+      if (detail !== undefined) throw new LabError('engine/refused', 'The engine did not remove it.', { detail });
+      return { Config: { Labels: {} } };
+    };
+    await removeNode(scriptedDocker(json), 'x');
+  };
+  await expect(remove(busy)).resolves.toBeUndefined();
+  await expect(remove(busy, busy)).rejects.toMatchObject({ detail: busy });
+  await expect(remove('no space left')).rejects.toMatchObject({ detail: 'no space left' });
 });

@@ -211,7 +211,7 @@ async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<
   for (const name of names) await removeVolume(api, name);
 }
 
-async function removeContainer(api: DockerApi, id: string): Promise<void> {
+async function removeContainer(api: DockerApi, id: string, isRetry = false): Promise<void> {
   try {
     await unpauseAndRetryIfPaused(api, id, () =>
       api.withClient({ purpose: 'remove the node', acceptedStatuses: [404], timeout: 60_000 }, (docker) =>
@@ -220,7 +220,10 @@ async function removeContainer(api: DockerApi, id: string): Promise<void> {
       ),
     );
   } catch (error) {
-    if (!(error instanceof LabError && error.code === 'engine/conflict')) throw error;
+    if (!(error instanceof LabError)) throw error;
+    // Docker leaves a dead container if another client, such as an open app, has mounted it to read a file meanwhile.
+    if (!isRetry && error.detail?.includes('failed to remove root filesystem')) return removeContainer(api, id, true);
+    if (error.code !== 'engine/conflict') throw error;
     // Another process is removing it: wait until that is done.
     await api.withClient(
       { purpose: 'wait for the removal of the node', acceptedStatuses: [404], timeout: 60_000 },
