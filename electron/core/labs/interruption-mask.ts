@@ -1,4 +1,3 @@
-import { listLabLinks } from '../../../shared/links/reach.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis, Observed } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
@@ -8,7 +7,7 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 import { describeSuspension, type Suspension } from '../../lib/suspensions.ts';
 import { findEngineInterruption } from './engine-interruptions.ts';
 import { OverloadCheck } from './overload-check.ts';
-import { hasRecovered } from './snapshot-mask.ts';
+import { fingerprintFaults, hasRecovered } from './snapshot-mask.ts';
 import type { StartAfterRestart } from './start-after-restart.ts';
 
 /** The times that count from the moment of waking up. */
@@ -127,9 +126,6 @@ export class InterruptionMask {
     return !isRecovered;
   }
 }
-
-const fingerprintFaults = (view: LabView): string =>
-  JSON.stringify([view.nodes.map(({ id, state, cut }) => [id, state, cut]), listLabLinks(view)]);
 
 /** Drops the warnings that an interruption may have caused, unless they were there before it, and adds its own. */
 function withOnlyWarning(view: LabView, notice: Warning, earlierWarnings: readonly Warning[]): LabView {

@@ -11,6 +11,8 @@ afterEach(() => void vi.useRealTimers());
 const healthy = labView({ nodes: 3 });
 const paused = labView({ nodes: 3, fate: { 1: 'paused', 2: 'paused', 3: 'paused' } });
 const killed = labView({ nodes: 3, fate: { 2: 'killed' } });
+/** All nodes run again, but one server has yet to catch up. */
+const recovering = { ...killed, nodes: healthy.nodes };
 
 function watched(first: SnapshotInProgress | null) {
   const state = { taking: first, edges: [] as string[] };
@@ -38,7 +40,7 @@ test('keeps the headline until the lab is as before', async () => {
   const before = await show(healthy);
   expect([await show(paused), await show(paused, 60_000)]).toEqual([during, during]);
   state.taking = null;
-  expect([await show(killed, 1000), await show(healthy), state.edges]).toEqual([during, before, ['start', 'end']]);
+  expect([await show(recovering, 1000), await show(healthy), state.edges]).toEqual([during, before, ['start', 'end']]);
 });
 
 test('shows a fault that outlasts the snapshot', async () => {
@@ -46,7 +48,27 @@ test('shows a fault that outlasts the snapshot', async () => {
   await show(healthy);
   await show(paused);
   state.taking = null;
-  expect((await show(killed, 17_000))[0]).toBe('Cannot lose another node');
+  expect((await show(recovering, 17_000))[0]).not.toBe(during[0]);
+});
+
+test.each([
+  ['during', taking],
+  ['just after', null],
+])('shows a node that is killed %s the snapshot at once', async (_when, snapshot) => {
+  const { state, show } = watched(taking);
+  await show(healthy);
+  await show(paused);
+  state.taking = snapshot;
+  expect((await show(killed, 1000))[0]).toBe('Cannot lose another node');
+});
+
+test('shows a node that is paused again after the snapshot', async () => {
+  const { state, show } = watched(taking);
+  await show(healthy);
+  await show(paused);
+  state.taking = null;
+  expect(await show(recovering, 1000)).toEqual(during);
+  expect((await show(labView({ nodes: 3, fate: { 2: 'paused' } })))[0]).toBe('Cannot lose another node');
 });
 
 test('invents no headline for a lab that it has not seen before', async () => {

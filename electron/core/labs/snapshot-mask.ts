@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import { listLabLinks } from '../../../shared/links/reach.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
@@ -60,8 +61,15 @@ export class SnapshotMask {
    */
   maskView(view: LabView, isSettled: boolean): LabView {
     const viewBeforeSnapshot = this.#viewBeforeSnapshot;
+    // A snapshot pauses nodes, but neither stops them nor cuts links.
+    const hasOtherCause = () =>
+      viewBeforeSnapshot !== null &&
+      fingerprintFaults(withoutPauses(viewBeforeSnapshot)) !== fingerprintFaults(withoutPauses(view));
     const isRecoveryOver = () =>
-      view.at - this.#endedAt > recoveryTimeoutMs || (isSettled && hasRecovered(viewBeforeSnapshot, view));
+      view.at - this.#endedAt > recoveryTimeoutMs ||
+      hasOtherCause() ||
+      (isSettled && hasRecovered(viewBeforeSnapshot, view));
+    if (this.#snapshot !== null && hasOtherCause()) return view;
     if (this.#snapshot === null && isRecoveryOver()) {
       // The view needs no mask. Store it for the next snapshot.
       this.#endedAt = longAgo;
@@ -96,6 +104,8 @@ export class SnapshotMask {
       this.#isPolling = false;
     }
     if (this.#isClosed) return;
+    // Somebody else has paused a node, which an earlier snapshot does not explain.
+    if (previousSnapshot === null && this.#snapshot === null) this.#endedAt = longAgo;
     if (previousSnapshot === null && this.#snapshot !== null) onStartOrEnd('start', this.#snapshot);
     if (previousSnapshot !== null && this.#snapshot === null) {
       onStartOrEnd('end', previousSnapshot);
@@ -107,6 +117,15 @@ export class SnapshotMask {
     onChange();
   }
 }
+
+/** Returns a text that changes with the state of a node, and with any fault of a link. */
+export const fingerprintFaults = (view: LabView): string =>
+  JSON.stringify([view.nodes.map(({ id, state, cut }) => [id, state, cut]), listLabLinks(view)]);
+
+const withoutPauses = (view: LabView): LabView => ({
+  ...view,
+  nodes: view.nodes.map((node) => (node.state === 'paused' ? { ...node, state: 'running' } : node)),
+});
 
 /**
  * Whether the lab has the same headline as in an earlier view, and no more warnings than then. If there is no earlier
