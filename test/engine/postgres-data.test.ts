@@ -216,6 +216,19 @@ describe('the result', () => {
     expect(await lab.sql('SELECT ascii(chr), getdatabaseencoding() FROM t', name)).toBe('252|LATIN1');
   });
 
+  test('a saved file keeps the privileges of the client, unless it is from a lab with another client', async () => {
+    const file = lab.path('privileges.sql');
+    const readPrivileges = () =>
+      lab.sql("SELECT has_table_privilege('app', 'audit', 'INSERT'), has_table_privilege('app', 'audit', 'DELETE')");
+    await lab.sql('CREATE TABLE audit (what text); REVOKE ALL ON audit FROM app; GRANT INSERT ON audit TO app');
+    await quorateOk('data', 'save', lab.name, file);
+    await lab.load(file);
+    expect(await readPrivileges()).toBe('t|f');
+    const text = await readFile(file, 'latin1');
+    await lab.load(await lab.write('other.sql', Buffer.from(text.replace('role app.', 'role postgres.'), 'latin1')));
+    expect(await readPrivileges()).toBe('t|t');
+  });
+
   test('a large table keeps its values', async () => {
     const create = `CREATE TYPE mood AS ENUM ('ok'); CREATE TABLE "Big*" (gone int, id int GENERATED ALWAYS AS IDENTITY,
       twice int GENERATED ALWAYS AS (id * 2) STORED, m mood DEFAULT 'ok', j jsonb, a numeric[]); ALTER TABLE "Big*" DROP gone;

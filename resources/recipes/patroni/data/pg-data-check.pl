@@ -60,7 +60,8 @@ sub inspect {
   $plan->{dropped} = [grep { !$found->{$_} && $live->{databases}{$_} } sort keys %{ $before->{databases} }];
 
   my $is_undo       = all { $_->{is_undo} } @{ $plan->{inputs} };
-  my $grants_access = !$is_undo && Client::is_restricted($live) && Roles::all($session)->{ Operation::client() };
+  my $is_save       = all { $_->{is_save} } @{ $plan->{inputs} };
+  my $grants_access = !$is_undo && !$is_save && Client::is_restricted($live) && Roles::all($session)->{ Operation::client() };
   Client::join_owners($session, grep { !$live->{roles}{$_} } $stand_ins->names('role')) if $grants_access;
   $plan->{roles} = Roles::changes($session, $before, $live, $is_undo);
   # The file's attributes of the client are not loaded, so they must not hide a missing privilege.

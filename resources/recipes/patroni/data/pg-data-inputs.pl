@@ -12,11 +12,11 @@ my $conversions    = 0;
 
 # Each input has a `name`, a `path`, the `folder` of its relative paths, a `format`, its `bytes`, and the `scan` of its text.
 sub find {
-  my @paths = @_;
+  my @paths = @_ > 1 ? Migrations::without_down_files(@_) : @_;
   my (@inputs, @others);
   for my $path (@paths) {
     my $is_folder = -d $path && !-f "$path/toc.dat";
-    for my $file ($is_folder ? in_order(files_in($path)) : $path) {
+    for my $file ($is_folder ? Migrations::in_flyway_order(in_order(Migrations::without_down_files(files_in($path)))) : $path) {
       my $name = $is_folder ? substr $file, length "$path/" : basename($file);
       my $is_input = $is_folder ? $file =~ $script_name && -s $file || archive_format($file) : @paths == 1 || $file !~ $companion_name && -s $file;
       if ($is_input) { push @inputs, describe($file, $name, $is_folder || @paths > 1 ? $name : 'it') }
@@ -28,6 +28,7 @@ sub find {
   my @unused     = grep { index($references, basename($_)) < 0 } @others;
   Report::left_out(Report::names(@unused), 'Only SQL files, dumps and the files that they read are loaded.') if @unused;
   @inputs = without_included(@inputs) or die "its scripts only include each other\n";
+  Report::line(note => "The migrations have the comments of $_, so only their way up is applied.") for uniq map { $_->{migration_tool} // () } @inputs;
   Report::line(note => 'The files are read in this order: ' . Report::names(map { $_->{name} } @inputs) . '.') if @inputs > @paths;
   return @inputs;
 }
@@ -146,9 +147,18 @@ sub describe_script {
   die "$input->{subject} is a dump of $1, not of PostgreSQL\n" if $start =~ /^-- (MySQL|MariaDB) dump \d/m && $start =~ /`/;
   die "$input->{subject} is not a dump of PostgreSQL\n" if $start =~ /\0/;
   my $scan = $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
+  keep_way_up($input, @{ $scan->{sections} }) if @{ $scan->{sections} };
   $input->{format}  = $scan->{tool} ? "$scan->{tool}, SQL" : 'SQL';
   $input->{is_undo} = index($start, Undo::mark()) == 0;
+  $input->{is_save} = index($start =~ s/\A\xef\xbb\xbf|\r//gr, Save::mark()) == 0;
   restore_encoding($input) if $utf16;
+}
+
+sub keep_way_up {
+  my ($input, @sections) = @_;
+  $input->{migration_tool} = $sections[0]{tool};
+  convert($input, 'cannot be split into its way up and its way down', qw(sed -e), Migrations::way_up_script(@sections));
+  $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
 }
 
 # psql has to get the encoding that the script declares.

@@ -4,6 +4,9 @@ package Save;
 use strict;
 use warnings;
 
+# A file that starts with this line has the privileges of the lab's client already, so its load grants no others.
+sub mark { '-- Saved by Quorate, with the privileges of the client role ' . Operation::client() . ".\n" }
+
 sub run {
   my ($path) = @_;
   my $plan = Operation::stored('prepared');
@@ -16,7 +19,7 @@ sub run {
   Report::left_out("The database $_", 'It allows no connections.') for grep { !$databases->{$_}{allows_connections} } @names;
   @names = grep { $databases->{$_}{allows_connections} } @names;
 
-  Dump::append($out, Undo::header($plan, $session, $databases)) if $plan;
+  Dump::append($out, $plan ? Undo::header($plan, $session, $databases) : mark());
   my @roles    = write_roles($out, $session);
   my @contents = Process::monitored($monitor, sub { map { write_database($out, $databases->{$_}) } @names });
   Dump::append($out, "\n--\n-- PostgreSQL database cluster dump complete\n--\n\n");

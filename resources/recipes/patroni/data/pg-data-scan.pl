@@ -6,7 +6,7 @@ use warnings;
 
 my $name    = qr/"(?:[^"]|"")+"|[\w\$\x80-\xff]+/;
 my $pattern = '^(?:\xef\xbb\xbf)?[ \t]*\K(?:-- (?:PostgreSQL database|Dumped by)|\\\\[.!a-z]|'
-  . '(?i:ALTER|GRANT|REVOKE|COPY|SET|CREATE (?:ROLE|USER|GROUP|POLICY|DATABASE)) ).{0,2000}';
+  . '(?:--|#).{0,30}(?i:up|down|undo|drop below)|(?i:ALTER|GRANT|REVOKE|COPY|SET|CREATE (?:ROLE|USER|GROUP|POLICY|DATABASE)) ).{0,2000}';
 
 sub unquoted { $_[0] =~ /\A"(.*)"\z/s ? $1 =~ s/""/"/gr : $_[0] =~ tr/A-Z/a-z/r }
 
@@ -16,12 +16,13 @@ sub of {
   sysseek $file, 0, 0;
   my $status = Process::finish(Process::start({ sandboxed => 1, in => $file, out => $lines, err => $errors }, 'grep', '-anoP', $pattern));
   $status == 0 || $status == 1 << 8 or die Process::failure('grep', $status, $errors), "\n";
-  my $scan = { tool => '', includes => [], references => [], map { $_ => {} } qw(open_dumps named_roles created_roles foreign_locales) };
+  my $scan = { tool => '', includes => [], references => [], sections => [], map { $_ => {} } qw(open_dumps named_roles created_roles foreign_locales) };
   seek $lines, 0, 0;
   while (my $line = <$lines>) {
     (my $number, local $_) = $line =~ /\A(\d+):(.*?)\r*$/;
     note_markers($scan, $number);
     next if $scan->{open_copy};
+    push @{ $scan->{sections} }, Migrations::section_at($_, $number) unless $scan->{tool};
     note_files($scan);
     note_hints($scan);
   }
