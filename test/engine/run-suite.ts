@@ -218,6 +218,24 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     await expectNoClient();
   });
 
+  test('an application that the first fault crashes has failed its test', long, async () => {
+    const file = write('crash.experiment.yaml', 'experiment: Stop\nsteps:\n  - stop: node-2\n  - wait: 1s\n');
+    // The server closes this connection before its node has stopped.
+    const script = `bash -c 'exec 3<>/dev/tcp/node-2/2379; echo up; cat <&3'; exit 7`;
+    const { exitCode, experiment } = await runDuring(file, ['--ready', 'up'], script);
+    expect([exitCode, experiment.application?.outcome]).toEqual([7, 'failed']);
+  });
+
+  test('a schedule that names app is refused while another client has that name', long, async () => {
+    const file = write('cut.experiment.yaml', 'experiment: Cut\nsteps:\n  - link: [app, node-1]\n    cut: true\n');
+    const other = await startShell();
+    const result = await run('--during', file, '-y', '--', 'true');
+    other.child.stdin.end();
+    await other.ended;
+    expect(result).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('not the application under test') });
+    await expectNoClient();
+  });
+
   test('during an experiment, piped input arrives at once, but only ends after the faults', long, async () => {
     const args = ['--image', image, '--during', killFollower, '--ready', 'got 42', '--timeout', '10s', '--json'];
     const { child, ended } = startQuorate(['run', lab, ...args, '--', 'sh', '-c', 'read -r n; echo "got $n"; cat']);

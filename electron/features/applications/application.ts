@@ -5,7 +5,7 @@ import {
   type ApplicationOutcome,
   type ApplicationReport,
 } from '../../../shared/model/application.ts';
-import type { NamedClient } from '../../../shared/model/client-node.ts';
+import { defaultClientName, type NamedClient } from '../../../shared/model/client-node.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { reserveName, type ReservedName } from '../../core/labs/reserved-names.ts';
@@ -38,8 +38,8 @@ export class Application {
   #lastOutputAt: Millis = 0;
   #longestSilence: { readonly from: Millis; readonly to: Millis } | null = null;
   #end: { readonly at: Millis; readonly exitCode: number | null; readonly outcome: ApplicationOutcome } | null = null;
-  /** Whether the application is expected to outlast a fault that is not in place yet. */
-  #isFaultPending = false;
+  /** How far the first fault has got. Null once it is in place, or if none is expected. */
+  #firstFault: 'pending' | 'begun' | null = null;
   #isInputClosed = false;
   readonly #ready = deferred();
   readonly #ended = deferred();
@@ -80,6 +80,22 @@ export class Application {
     return (this.planned.request.timeoutSeconds ?? applicationTimeoutSeconds.default) * 1000;
   }
 
+  /**
+   * Refuses a schedule that would hit something else, because the default name was taken.
+   * @param targets the nodes, zones and roles that the steps name
+   * @throws LabError 'input/taken'
+   */
+  assertNamedBy(targets: readonly string[]): void {
+    const { request, spec } = this.planned;
+    const lostName = [defaultClientName, spec.node].find((name) => name !== this.#name && targets.includes(name));
+    if (request.name !== undefined || lostName === undefined) return;
+    const message = `The schedule names "${lostName}", but in ${spec.lab} that is not the application under test.`;
+    throw new LabError('input/taken', message, {
+      field: 'name',
+      fix: 'End the client that has this name, or give the application another name, also in the schedule.',
+    });
+  }
+
   /** Creates and starts the client node. @throws LabError */
   async start(signal: AbortSignal, onCommand: EngineCallRecorder): Promise<void> {
     const { deps, planned } = this;
@@ -94,13 +110,18 @@ export class Application {
     this.#follow(await starting);
   }
 
-  /** From now until {@link markFaultInPlace}, an exit counts as too early, whatever its code. */
+  /** From now on, an exit counts as too early, whatever its code. */
   expectFault(): void {
-    this.#isFaultPending = true;
+    this.#firstFault = 'pending';
+  }
+
+  /** A fault takes effect before the engine confirms it, so from now on a failure counts, but a success not yet. */
+  markFaultBegun(): void {
+    this.#firstFault = 'begun';
   }
 
   markFaultInPlace(): void {
-    this.#isFaultPending = false;
+    this.#firstFault = null;
   }
 
   /**
@@ -195,7 +216,7 @@ export class Application {
 
   #judgeExit(exitCode: number | null): ApplicationOutcome {
     if (exitCode === null) return 'interrupted';
-    if (this.#isFaultPending) return 'ended-early';
+    if (this.#firstFault === 'pending' || (this.#firstFault === 'begun' && exitCode === 0)) return 'ended-early';
     return exitCode === 0 ? 'passed' : 'failed';
   }
 

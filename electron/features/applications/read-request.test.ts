@@ -61,3 +61,16 @@ test('the ready line contains the text, or matches it as a regular expression', 
   expect(createReadyTest('up :)')('up :)')).toBe(true);
   expect(createReadyTest('^connected')('not connected')).toBe(false);
 });
+
+test.each([
+  ['[READY]', '12:00 [READY]', 'Application is starting'],
+  ['[main] started', '[main] started', 'application started'],
+  ['^[  OK  ] port \\d+', '[  OK  ] port 80', 'K port 80'],
+  ['[info][web-server]: up', '[info][web-server]: up', 'or: up'],
+  ['[Rr]eady', 'Ready', 'READY'],
+  ['node-[ab] up', 'node-b up', 'node-c up'],
+  ['up [A-Za-z]', 'up now', 'up 1'],
+  ['up [abc]+', 'up cab', 'up d'],
+])('in %s, only a word in brackets is a tag of the log', (ready, matching, other) => {
+  expect([matching, other].map(createReadyTest(ready))).toEqual([true, false]);
+});

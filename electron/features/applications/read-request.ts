@@ -113,10 +113,16 @@ export function mergeVariables(
   return Object.fromEntries(Object.entries({ ...provided, ...requested }).filter(([name]) => !isRemoved(name)));
 }
 
+/**
+ * Matches a tag of a log line, such as `[READY]` or `[web-server]`: a word in brackets that stands alone. As a
+ * character class, it would match almost any line.
+ */
+const logTagPattern = /(?<=^|[\s^\]])\[( *[a-z]{2}[\w .:/-]*)\](?=$|[\s:$[])/gi;
+
 /** Returns the test for the line by which an application says that it is ready: it contains the text, or matches it. */
 export function createReadyTest(ready: string): (line: string) => boolean {
   try {
-    const pattern = new RegExp(ready);
+    const pattern = new RegExp(ready.replaceAll(logTagPattern, String.raw`\[$1\]`));
     return (line) => line.includes(ready) || pattern.test(line);
   } catch {
     // A text such as `ready :)` is no regular expression.

@@ -151,10 +151,13 @@ export class ExperimentRun implements TrialConductor {
       await this.#startClients(stage);
       if (firstFault !== undefined) application?.expectFault();
       await applicationSteps?.start();
+      // Another run may have taken the name since this one was planned.
+      application?.assertNamedBy(steps.flatMap(({ nodes }) => nodes));
       await this.#recordExistingLinkFaults();
       for (const [index, step] of steps.entries()) {
         // Faults that the application never meets would test nothing.
         if (application?.hasEnded === true && (index === 0 || step === firstFault)) return;
+        if (step === firstFault) application?.markFaultBegun();
         await stepRunner.run(step);
         if (step === firstFault) application?.markFaultInPlace();
       }

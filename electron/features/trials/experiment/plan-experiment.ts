@@ -29,6 +29,7 @@ export async function planExperiment(
   await experimentOptions.openTrials.assertNoOtherTrial(labName, lab.resources);
   const { application, force } = experimentOptions;
   const resolved = resolveExperiment(deps, withPlannedClient(lab, application?.client), namedExperiment, force);
+  application?.assertNamedBy(resolved.steps.flatMap(({ nodes }) => nodes));
   const { isUpgrade } = namedExperiment;
   const [firstError] = resolved.errors;
   // An upgrade's schedule is generated, so report the error without a position in a file.
