@@ -115,9 +115,9 @@ export function mergeVariables(
 
 /**
  * Matches a tag of a log line, such as `[READY]` or `[web-server]`: a word in brackets that stands alone. As a
- * character class, it would match almost any line.
+ * character class, it would match almost any line. The two cases of one letter, as in `[Oo][Kk]`, are no word.
  */
-const logTagPattern = /(?<=^|[\s^\]])\[( *[a-z]{2}[\w .:/-]*)\](?=$|[\s:$[])/gi;
+const logTagPattern = /(?<![\w\\-])\[( *([a-z])(?!\2\])[a-z][\w .:/-]*)\](?![\w*+?{])/gi;
 
 /** Returns the test for the line by which an application says that it is ready: it contains the text, or matches it. */
 export function createReadyTest(ready: string): (line: string) => boolean {
