@@ -84,6 +84,15 @@ export interface LargeFile {
 export interface NodeAccess {
   /** Runs a command to completion. A non-zero exit code is returned, not thrown. @throws LabError 'node/not-running' */
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult>;
+  /**
+   * Runs a command in a temporary container of a node's image, without a network or the node's files. Unlike `exec`, it
+   * works while the node is stopped. Returns null, or is missing, if the engine cannot do that.
+   */
+  execInImage?(
+    id: string,
+    command: readonly string[],
+    options: Pick<ExecOptions, 'timeoutMs' | 'signal' | 'stdin'>,
+  ): Promise<ExecResult | null>;
   attach(id: string, command: readonly string[], options: AttachOptions): Promise<AttachedProcess>;
   /** Writes files owned by root. Paths below `/run` do not work, because it is a tmpfs. */
   copyInto(

@@ -147,7 +147,7 @@ export interface SidecarSpec {
    * suffix.
    */
   readonly purpose: string;
-  /** The tag of Quorate's image `net`, which sidecars run. */
+  /** The image to run, normally the tag of Quorate's image `net`. */
   readonly image: string;
   readonly command: readonly string[];
   readonly needs: readonly Extract<NodeCapability, 'net-admin' | 'net-raw' | 'tun'>[];

@@ -70,6 +70,11 @@ export interface Replica extends Observed {
    * the files can be read.
    */
   readonly startsLeading?: boolean;
+  /**
+   * What the server's files say about its cluster. `none` means that it has no member list. Only set in a quorum-based
+   * database while one of its servers is away, and not on a server that follows a leader.
+   */
+  readonly stored?: StoredMembership | 'none' | 'unreadable';
   /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
   /** The Raft term, or the product's equivalent, such as a timeline (`traits.words.term`). */
@@ -244,6 +249,13 @@ export interface LagStage {
   readonly position: string;
   /** Bytes behind the source. */
   readonly bytes: number;
+}
+
+/** The cluster in which a server starts, according to its files. */
+export interface StoredMembership {
+  /** As printed. Null if the product stores none. */
+  readonly clusterId: string | null;
+  readonly servers: readonly KnownServer[];
 }
 
 /** A server in a replica's list of servers. */

@@ -68,6 +68,8 @@ export const genericWarnings: WarningCodes = {
   'replica/offline': 'The product counts a server as offline.',
   'replica/paused': 'A replica receives the writes, but was told not to apply them.',
   'replica/restoring': 'A server is being recovered, or a tool is working on its data. A repair would undo that.',
+  'replica/stale-membership':
+    'A server is down or cut off, and no longer belongs to the cluster of the other nodes. Do not bring it back as it is.',
   'replica/stopped': 'A node runs, but its server is stopped, does not start, or accepts no sessions.',
   'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
   'status/locked-out': 'A server runs, but refuses the login with which Quorate reads its state.',

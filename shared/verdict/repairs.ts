@@ -9,6 +9,7 @@ import { formatRemedyCommand, getRemedyKey, isNodeRemoval, type Remedy } from '.
 import { findAwaitedPrimary } from './monitored-primary.ts';
 import { forecastPromotion } from './promotion-forecast.ts';
 import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } from './second-primary.ts';
+import { listStaleServers, listStaleServersStartedBy } from './stale-membership.ts';
 import { computeVerdict } from './verdict.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import { isChangedByOtherProcess } from './other-process.ts';
@@ -22,7 +23,8 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 /**
  * Lists the remedies that can repair a lab now: those of root causes, the least destructive first, and then those that
  * work around an outage. It drops the candidates that are duplicates, cannot change anything, would undo work in
- * progress or have just failed, and moves those with a caution to the end.
+ * progress, would start a server that no longer belongs to the cluster, or have just failed,
+ * and moves those with a caution to the end.
  * No remedy erases writes without confirmation (docs/headline.md): one that would create a second primary has a
  * caution, and actions compare the replicas before they change anything.
  * @param actions the recipe's actions
@@ -37,6 +39,7 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
   const isInterrupted = findInterruption(lab) !== null;
   // An incomplete lab, whose run was interrupted or has failed, only needs finishing if its headline shows a problem.
   const isIncompleteAndUnhealthy = () => lab.state === 'incomplete' && computeVerdict(lab, /* now */ 0).mark !== 'ok';
+  const staleServers = listStaleServers(lab);
   const hasFencedNode = (findFencing(lab)?.fencedNodes.length ?? 0) > 0;
   const { rootCauses, outages } = selectAdvisingWarnings(lab);
   const workInProgress = rootCauses.filter(isWorkInProgress);
@@ -52,7 +55,8 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...(isInterrupted ? [] : serverRepairs(lab, rootCauses, actions)),
     ...warningRepairs(outages),
     ...(isInterrupted ? [] : quorumRecoveryRepairs(lab, actions)),
-    ...(isIncompleteAndUnhealthy() ? [{ do: 'finish' } as const] : []),
+    // Finishing a deploy starts all stopped nodes.
+    ...(isIncompleteAndUnhealthy() && staleServers.length === 0 ? [{ do: 'finish' } as const] : []),
   ];
   // Two remedies are duplicates if they have the same command line.
   const anyLabName = '';
@@ -65,6 +69,7 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     nodesToRemove.includes(remedy.node ?? '') &&
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinctRemedies
+    .filter((remedy) => listStaleServersStartedBy(staleServers, remedy, actions).length === 0)
     .filter((remedy) => !isFutile(remedy) && canTakeEffect(lab, remedy))
     .filter((remedy) => !workInProgress.some((work) => undoesWork(remedy, work)))
     .filter((remedy) => lab.failedRepairs?.includes(getRemedyKey(remedy)) !== true)
@@ -167,9 +172,10 @@ function findPromotionCaution(
 function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
   // A node that came back now would be turned off by its fencing. The warning about that fencing has its own remedy.
   const awaitedNodes = findFencing(lab)?.awaitedNodes ?? [];
+  const staleNodes = listStaleServers(lab).map(({ node }) => node);
   const listMembers = (matches: (node: VerdictInput['nodes'][number]) => boolean) =>
     lab.nodes
-      .filter((node) => isMember(node) && matches(node) && !awaitedNodes.includes(node.name))
+      .filter((node) => isMember(node) && matches(node) && ![...awaitedNodes, ...staleNodes].includes(node.name))
       .map(({ name }) => name);
   const managerOfSplitDatabase = lab.databases.find(
     (database) => database.promotedBy !== undefined && getQuorum(database).state === 'split',

@@ -30,7 +30,12 @@ export const explainsAbsence = hasCode(
 );
 
 /** Whether a warning says that the data of a replica is unusable, so that only a new replica helps. */
-export const isUnusableReplica = hasCode('replica/damaged', 'replica/foreign', 'replica/lost');
+export const isUnusableReplica = hasCode(
+  'replica/damaged',
+  'replica/foreign',
+  'replica/lost',
+  'replica/stale-membership',
+);
 
 /** Whether a warning reports unfinished work on a server, e.g. a recovery that waits at its target. */
 export const isWorkInProgress = hasCode('replica/restoring');

@@ -30,7 +30,7 @@ test.for(['', '404 page not found', '{"a": [1', '{"a": "b'])('quotes a response 
 });
 
 // A recipe folder has to be whole, since people copy it.
-test.for(['etcd-status', 'applied-index'])('patroni has the same %s as etcd', (file) => {
+test.for(['etcd-status', 'applied-index', 'stored-members', 'bbolt.pl'])('patroni has the same %s as etcd', (file) => {
   const of = (recipe: string) => readFileSync(join(resources, 'recipes', recipe, file), 'utf8');
   expect(of('patroni')).toBe(of('etcd'));
 });

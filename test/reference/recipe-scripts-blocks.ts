@@ -8,6 +8,7 @@ const scripts: Readonly<Record<ScriptKind, string>> = {
   data: '`save`, `check`, `prepare` and `load` of `data`',
   discard: '`discard` of `data`',
   file: '`lastWrite`',
+  stored: '`status` of `stored`',
   step: 'steps, `run` of a test',
   move: 'the steps of a trouble',
   client: "the canary's `prepare` and `list`, `application`",

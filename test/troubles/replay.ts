@@ -28,9 +28,10 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
   };
   const ignore = () => undefined;
   const observer: Observer = { updateNodes: ignore, current: () => observations, isSettled: () => true, close: ignore };
-  // The observations already have the roles that were read from the files of stopped nodes.
+  // The observations already have the roles and member lists that were read from the files of stopped nodes.
   const replayed = { ...recipe, observe: () => observer };
   delete replayed.listDatabasesStartingAsPrimary;
+  delete replayed.readStoredMembership;
   const now = () => recordedNow;
   const watch = new LabWatch({
     lab: request.name,

@@ -7,6 +7,7 @@ import { LabEvidence } from '../evidence/lab-evidence.ts';
 import type { Observer } from '../observers/observer.ts';
 import { readDatabasesActiveOnStart } from '../recipes/active-on-start.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { readStoredMembership } from '../recipes/stored-membership.ts';
 import { ClientConnectionPoll } from './client-connections.ts';
 import { FailedRepairs, type WatchHistory } from './failed-repairs.ts';
 import { withTimeoutFactor } from './found-links.ts';
@@ -15,6 +16,7 @@ import { OpenRunWatch } from './open-run-watch.ts';
 import type { FlightRecorder } from './recorder.ts';
 import { SnapshotMask, type SnapshotInProgress } from './snapshot-mask.ts';
 import { StartRoles } from './start-roles.ts';
+import { StoredMemberships } from './stored-memberships.ts';
 import { UsagePoll } from './usage-poll.ts';
 
 /**
@@ -51,6 +53,8 @@ export class LabObservers {
   readonly productObserver: Observer;
   /** Finds out which stopped servers would start as a primary. Null if the recipe cannot tell. */
   readonly startRoles: StartRoles | null;
+  /** Finds out which absent servers no longer belong to their cluster. Null if the recipe cannot tell. */
+  readonly storedMemberships: StoredMemberships | null;
   /** Hides the outage that taking a snapshot causes. */
   readonly snapshotMask: SnapshotMask | null;
   /** Keeps repairs that have just failed from being offered again. */
@@ -85,7 +89,15 @@ export class LabObservers {
       recipe.listDatabasesStartingAsPrimary === undefined
         ? null
         : new StartRoles((id) => readDatabasesActiveOnStart(engine, recipe, id), onChange);
-
+    const read = recipe.readStoredMembership;
+    this.storedMemberships =
+      read === undefined
+        ? null
+        : new StoredMemberships(
+            (databaseId, replica, nodes) => readStoredMembership(engine, read, nodes, { databaseId, replica }),
+            now,
+            onChange,
+          );
     this.snapshotMask =
       findSnapshotInProgress === undefined
         ? null
@@ -105,7 +117,13 @@ export class LabObservers {
 
   /** Whether every source has responded or timed out. */
   get settled(): boolean {
-    const sources = [this.openRunWatch, this.startRoles, this.failedRepairs, this.clientConnections];
+    const sources = [
+      this.openRunWatch,
+      this.startRoles,
+      this.storedMemberships,
+      this.failedRepairs,
+      this.clientConnections,
+    ];
     return this.productObserver.isSettled() && sources.every((source) => source?.settled !== false);
   }
 
@@ -150,6 +168,7 @@ export class LabObservers {
       this.productObserver,
       this.usagePoll,
       this.clientConnections,
+      this.storedMemberships,
       this.snapshotMask,
       this.failedRepairs,
       this.evidence,

@@ -21,6 +21,7 @@ import type { NodeExitTracker } from './node-exit-tracker.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
 import { RecoveringNodes } from './recovering-nodes.ts';
 import { withReplacementAdvice } from './replacement-advice.ts';
+import { withStaleMembershipWarnings } from './stale-membership-warnings.ts';
 import { StartAfterRestart } from './start-after-restart.ts';
 
 /** A view, and what it was made from. */
@@ -131,18 +132,21 @@ export class LabViewBuilder {
 
   /**
    * Returns the product's observations with three adjustments: quoted errors do not change with each poll, stopped
-   * servers have the role in which they would start, and an outage is marked as expected if the database has never been
-   * writable. Returns null while the lab is not observed.
+   * servers have the role and the cluster in which they would start, and an outage is marked as expected if the
+   * database has never been writable. Returns null while the lab is not observed.
    */
   readObservations({ observers, runId }: ViewContext): Observations | null {
     const observations = observers?.productObserver.current() ?? null;
     if (observations === null) return null;
     const { databases, warnings } = this.#quotes.stabilise(observations, this.dependencies.now());
     const withRoles = observers?.startRoles?.withStartRoles(databases, this.resources.listing.nodes) ?? databases;
+    // A run offers no repairs, and its guard reads the files itself. Reading them here would disturb a drill.
+    const nodes = runId === null ? this.resources.listing.nodes : null;
+    const withStored = observers?.storedMemberships?.withStored(withRoles, nodes) ?? withRoles;
     return {
       ...observations,
       warnings,
-      databases: this.#initialOutages.markInitialOutages(withRoles, runId !== null),
+      databases: this.#initialOutages.markInitialOutages(withStored, runId !== null),
     };
   }
 
@@ -193,7 +197,10 @@ export class LabViewBuilder {
     // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
     const withWarnings = this.#debouncer.runRound(
       view.at,
-      (hasPersisted) => withMissingWarnings(withInconsistencyWarnings(view, hasPersisted), actions, hasPersisted),
+      (hasPersisted) => {
+        const checkedView = withStaleMembershipWarnings(withInconsistencyWarnings(view, hasPersisted), actions);
+        return withMissingWarnings(checkedView, actions, hasPersisted);
+      },
       {
         hasAllData: isProductSettled,
       },

@@ -21,6 +21,7 @@ import { folderLabNetwork } from './run-script.ts';
 import type { DiskPart } from '../recipes/disk.ts';
 import { buildFolderRecipeData } from './plans/data.ts';
 import { buildFolderRecoveryAction } from './plans/recover.ts';
+import { createFolderMembershipReader } from './plans/stored-membership.ts';
 import { buildFolderVersions } from './plans/upgrade.ts';
 import { getPreviousImageName } from './storage/recipe-images.ts';
 import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
@@ -86,6 +87,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     ...(diskParts.length > 0 && { disk: { parts: diskParts } }),
     ...(canary === null ? {} : { canary }),
     createComparer: (lab) => new FolderReplicaComparer(file, lab),
+    readStoredMembership: createFolderMembershipReader(file),
     observe: createStatusObserver(file),
     logs: listRecipeLogs(file),
     listKnownPorts: () => listKnownPorts(file),

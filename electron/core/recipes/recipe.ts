@@ -17,6 +17,7 @@ import type { Observer, ObserveContext } from '../observers/observer.ts';
 import type { SqlClient } from './sql-client.ts';
 import type { RecipeTroubles } from './troubles/trouble.ts';
 import type { ActionRequest, JoinRequest, LabContext, RemovalRequest, NodeActionRequest } from './lab.ts';
+import type { StoredMembershipReader } from './stored-membership.ts';
 import type { DiskSpec } from './disk.ts';
 import type { ProductVersions } from './versions.ts';
 
@@ -112,6 +113,8 @@ export interface Recipe {
    * @param readFile reads a file of that node, or returns null if the file does not exist
    */
   listDatabasesStartingAsPrimary?(readFile: (path: string) => Promise<string | null>): Promise<readonly string[]>;
+  /** For quorum-based databases: tells the guard whether a server that is down still belongs to the cluster. */
+  readStoredMembership?: StoredMembershipReader;
   /**
    * True if nodes respond as soon as they run, even without a cluster. A node that does not respond is then busy or
    * broken.

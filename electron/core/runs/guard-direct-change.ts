@@ -19,7 +19,7 @@ export type GuardDeps = Pick<RunsDeps, 'engine' | 'labs' | 'images' | 'recipes' 
 /**
  * How long the guard waits for the nodes to respond. It is short, so that a hung node does not delay a repair for long.
  */
-const inspectTimeoutMs = 10_000;
+export const inspectTimeoutMs = 10_000;
 
 /**
  * Returns the recipe's means of comparing the lab's replicas, without querying any node. Returns null if the recipe has

@@ -9,6 +9,7 @@ import { getPeerTraffic } from '../../../shared/verdict/mark-links.ts';
 import { listLinkFaultsOfResources, type LinkEdit } from '../../engines/links.ts';
 import type { GuardedChangeOfKind } from '../recipes/guard/changes.ts';
 import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-direct-change.ts';
+import { refuseStaleMembership } from './guard-membership.ts';
 
 /**
  * The packet loss and round-trip time from which a failover manager (Patroni, Sentinel, Pacemaker) may consider a node
@@ -23,7 +24,8 @@ const isTimed = ({ until: expiresAt }: LabLink): boolean => expiresAt !== undefi
  * which a failover manager may then promote. A timed fault is removed when it expires, so that removal is checked now
  * too.
  * @returns whether there is a timed fault that must be checked again when it expires (see `guard-timed-links.ts`)
- * @throws LabError 'input/invalid' if a failover manager would regain a node and promote it with its old data
+ * @throws LabError 'input/invalid' if a failover manager would regain a node and promote it with its old data, or if
+ *   the nodes that a forced recovery has left behind would form a second cluster
  */
 export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
   const resources = await deps.labs.requireResources(lab);
@@ -31,6 +33,7 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
   const faultsAfter = edit(faultsBefore);
   const hasTimedFault = faultsAfter.some(isTimed);
   if (faultsBefore.length === 0 && !hasTimedFault) return false;
+  await refuseStaleMembership(deps, lab, resources, listNodesOfEndedCuts(faultsBefore, faultsAfter), howToForce);
   const comparer = await findReplicaComparer(deps, lab, resources);
   // Only a recipe whose failover manager can promote a stale replica has `findTakeoverLoss`.
   if (comparer?.findTakeoverLoss === undefined) return false;
@@ -38,6 +41,14 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
     listReunions(view, faultsBefore, faultsAfter),
   );
   return hasTimedFault;
+}
+
+/** Lists the nodes at both ends of the cuts that a change of link faults removes. */
+function listNodesOfEndedCuts(faultsBefore: readonly LabLink[], faultsAfter: readonly LabLink[]): readonly string[] {
+  const isCut = ({ loss }: LabLink) => loss === 100;
+  const staysCut = (fault: LabLink) =>
+    faultsAfter.some((one) => isCut(one) && one.from === fault.from && one.to === fault.to);
+  return faultsBefore.filter((fault) => isCut(fault) && !staysCut(fault)).flatMap(({ from, to }) => [from, to]);
 }
 
 /**

@@ -5,12 +5,13 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import { isNodeDisconnected, readRequestOrGuess } from '../labs/lab-view.ts';
 import type { GuardedChange } from '../recipes/guard/changes.ts';
 import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-direct-change.ts';
+import { refuseStaleMembership } from './guard-membership.ts';
 import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
  * Checks for data loss before nodes return, i.e. are started, restarted, resumed or reconnected:
- * 1. Find the nodes that the action really brings back. Refuse if a quorum recovery has gone on without them, since
- *    they would form a second cluster.
+ * 1. Find the nodes that the action really brings back. Refuse if a quorum recovery, Quorate's or the user's, has gone
+ *    on without them, since they would form a second cluster.
  * 2. Check whether, in this product, a returning node can lose writes at all. The recipe's *comparer*, with which the
  *    guard compares replicas, shows that: it only has the method for a risk if the product has that risk.
  * 3. Only if so, inspect the lab and run the guard, because the inspection takes longer than the start itself.
@@ -36,12 +37,10 @@ export async function guardNodeReturn(
       isSideEffect: isImplied,
       keepsMemory: action === 'reconnect' || state === 'paused',
     }));
-  await refuseSecondCluster(
-    deps,
-    lab,
-    returningNodes.map(({ node }) => node),
-    formatForceCommand(lab, action, nodeNames, zone),
-  );
+  const returningNames = returningNodes.map(({ node }) => node);
+  const howToForce = formatForceCommand(lab, action, nodeNames, zone);
+  await refuseSecondCluster(deps, lab, returningNames, howToForce);
+  await refuseStaleMembership(deps, lab, resources, returningNames, howToForce);
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
   // Risk 1: a failover manager, such as Patroni, promotes the returning node before it has caught up.
@@ -56,14 +55,10 @@ export async function guardNodeReturn(
   const canLoseWrites = ({ keepsMemory }: (typeof returningNodes)[number]) =>
     mayPromoteStaleNode || isImpliedWithUnknownDisk || (!keepsMemory && mayStartWithoutData);
   if (!returningNodes.some(canLoseWrites)) return;
-  await guardDirectChange(
-    deps,
-    { lab, found: resources, comparer },
-    formatForceCommand(lab, action, nodeNames, zone),
-    ({ databases }) =>
-      databases.flatMap((database) =>
-        returningNodes.map((returningNode): GuardedChange => ({ kind: 'start', database, ...returningNode })),
-      ),
+  await guardDirectChange(deps, { lab, found: resources, comparer }, howToForce, ({ databases }) =>
+    databases.flatMap((database) =>
+      returningNodes.map((returningNode): GuardedChange => ({ kind: 'start', database, ...returningNode })),
+    ),
   );
 }
 

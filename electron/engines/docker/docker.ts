@@ -48,6 +48,7 @@ import type { PreflightStore } from './preflight/store.ts';
 import { saveNode } from './save-node.ts';
 import { createDockerSessions } from './sessions.ts';
 import { SidecarLinks } from './sidecars/links.ts';
+import { execInImage } from './exec-in-image.ts';
 import { createDockerSidecars } from './sidecars/sidecars.ts';
 import { omitUnsupportedLimits } from './unsupported-features.ts';
 import { findUnsupportedFeature, assertEngineSupports, requireEngineAbilities } from '../unsupported-features.ts';
@@ -203,6 +204,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
 
     exec,
+    execInImage: (id, command, execOptions) => execInImage(api, kind, id, command, execOptions),
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyIntoContainer(api, id, files),
     // The result is false if the file was not uploaded, and the caller then sends it through a command in the node. A

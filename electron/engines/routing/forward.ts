@@ -26,6 +26,8 @@ export function createForwardingProxy<Service extends object>(
 /** Creates a `NodeAccess` that routes each call to the engine that `getEngine` returns for the node's id. */
 export const createRoutedNodeAccess = (getEngine: (id: string) => NodeAccess | Promise<NodeAccess>): NodeAccess => ({
   exec: async (id, command, options) => (await getEngine(id)).exec(id, command, options),
+  execInImage: async (id, command, options) =>
+    (await (await getEngine(id)).execInImage?.(id, command, options)) ?? null,
   attach: async (id, command, options) => (await getEngine(id)).attach(id, command, options),
   copyInto: async (id, files) => (await getEngine(id)).copyInto(id, files),
   copyLargeInto: async (id, file, signal) => (await getEngine(id)).copyLargeInto(id, file, signal),

@@ -21,6 +21,7 @@ import { describeLxdVersions } from './actions/upgrade.ts';
 import { guardLocalData } from './local-data.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { buildLxdSolutions } from './troubles/solutions.ts';
+import { createDqliteMembershipReader } from './replicas/stored-membership.ts';
 import { describeLxdAccess } from './client-access.ts';
 
 /** Creates the recipe for LXD or Incus. Both use the same plans; `dialect` supplies the names and paths that differ. */
@@ -66,6 +67,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     troubles: withSolutions(buildLxdTroubles(dialect), buildLxdSolutions(dialect)),
     listDocuments: (lab) => buildPreseedDocuments(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
+    readStoredMembership: createDqliteMembershipReader(dialect),
     // The daemons respond even if they have not joined a cluster.
     respondsWithoutCluster: true,
     storesZones: true,

@@ -80,6 +80,7 @@ databases:
     words: { id: Member ID }
     forecast: { timeoutName: election timeout, handsOverOnStop: true, afterWipe: replace }
     status: exec etcd-status
+    stored: { folder: /var/lib/etcd/member/snap, status: stored-members "$file/db" }
 
 prepare:
   - title: Configure etcd and Patroni

@@ -4,7 +4,7 @@ import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 import { createReferenceChecker } from './references.ts';
 
 const keysOnlyForKind = {
-  majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
+  majority: ['leaderless', 'forwardsWrites', 'withoutQuorum', 'stored'],
   primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty', 'givenUp'],
 } as const;
 

@@ -67,6 +67,14 @@ const failoverManagerShape = section('`promotedBy`', {
   ),
 });
 
+const storedShape = section('`stored`', {
+  folder: required(nodePathShape, 'The folder in which the server stores the members of its cluster.'),
+  status: required(
+    scriptShape,
+    'Prints a status line with the role `stopped`, and with the `members` and, if it is stored, the `cluster` that the files in the folder `$file` name. For a stopped node, it runs on a copy of these files, outside that node.',
+  ),
+});
+
 const forecastShape = section('`forecast`', {
   timeoutName: optional(
     strictLineShape(40),
@@ -160,6 +168,11 @@ export const databaseShape = section(
       enumShape('freezes'),
       null,
       'For `majority`: `freezes` means that clients can still write when this database has no quorum, but no failover takes place.',
+    ),
+    stored: optional(
+      storedShape,
+      null,
+      'For `majority`: how to read which cluster a stopped server is in. A start that could form a second cluster needs `--force`. Without this key, Quorate assumes the worst of the stopped members that the leader does not list.',
     ),
     promotedBy: optional(
       failoverManagerShape,

@@ -152,6 +152,8 @@ export interface FileDatabase {
    * the start of a line that the file contains if it does, e.g. `/etc/server.conf` and `persist yes`.
    */
   readonly onDisk: readonly (readonly [string, string])[] | null;
+  /** Only for `majority`: where a server stores the members of its cluster, and the script that prints them. */
+  readonly stored: { readonly folder: string; readonly status: BashScript } | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
   readonly empty: BashScript | null;
   /**

@@ -134,12 +134,16 @@ function listApplicationScripts({ application }: RecipeFile): readonly RecipeScr
 
 function listDatabaseScripts(database: FileDatabase): readonly RecipeScript[] {
   const scriptKeys = ['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty', 'givenUp'] as const;
-  return scriptKeys.flatMap((key) =>
-    scriptIfPresent(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
-      kind: 'node',
-      user: database.user,
+  const { id, user, stored } = database;
+  return [
+    ...scriptKeys.flatMap((key) =>
+      scriptIfPresent(['databases', id, key], `${key} of ${id}`, database[key], { kind: 'node', user }),
+    ),
+    ...scriptIfPresent(['databases', id, 'stored', 'status'], `stored status of ${id}`, stored?.status ?? null, {
+      kind: 'stored',
+      user: null,
     }),
-  );
+  ];
 }
 
 /**

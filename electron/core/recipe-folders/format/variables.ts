@@ -18,6 +18,8 @@ export const variablesByScriptKind = {
   discard: [...nodeVariables, 'work'],
   /** For `recoverQuorum.log.lastWrite`. */
   file: [...clientVariables, 'file', 'loadId'],
+  /** For `stored.status` of a database, which can run in another node than the one whose files it reads. */
+  stored: ['file'],
   /**
    * For `canary.prepare`, `canary.list` and `application`. They get no `leader`, because a client has to find the
    * leader by itself.

@@ -22,7 +22,7 @@ export interface NamedSidecar extends SidecarSpec {
   readonly name: string;
   /**
    * Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. This is for
-   * sidecars that only hold the link faults of a stopped node.
+   * sidecars that only hold the link faults of a stopped node, or need no network.
    */
   readonly isIsolated?: boolean;
   /**

@@ -1,3 +1,5 @@
+import type { RaftNode } from '../observe/raft-node.ts';
+
 /** An entry of the Raft log. */
 export interface RaftLogEntry {
   readonly term: number;
@@ -90,33 +92,34 @@ export function haveSameLogPrefix(a: RaftLog, b: RaftLog, index: number): boolea
   return isCompacted || termA === termB;
 }
 
-/**
- * Returns the addresses of the voters in the configuration that was in effect at this index, which must not be before
- * the snapshot.
- */
-export function listVotersAtIndex({ entries, snapshot }: RaftLog, index: number): readonly string[] {
+/** Returns the servers of the configuration that was in effect at this index, which must not be before the snapshot. */
+export function listServersAtIndex({ entries, snapshot }: RaftLog, index: number): readonly RaftNode[] {
   for (let entryIndex = index; entryIndex > (snapshot?.index ?? 0); entryIndex--) {
     const entry = entries.get(entryIndex);
-    if (entry?.type === configurationEntryType) return readVoters(entry.data);
+    if (entry?.type === configurationEntryType) return readServers(entry.data);
   }
-  return snapshot === null ? [] : readVoters(snapshot.configuration);
+  return snapshot === null ? [] : readServers(snapshot.configuration);
 }
 
+/** Returns the addresses of the voters among {@link listServersAtIndex}. */
+export const listVotersAtIndex = (log: RaftLog, index: number): readonly string[] =>
+  listServersAtIndex(log, index).flatMap(({ address, role }) => (role === 'voter' ? [address] : []));
+
 /**
- * Parses a Raft configuration and returns the addresses of its voters. It starts with a version (1 byte) and the number
- * of servers (8 bytes). Each server then has an ID (8 bytes), an address that ends with a zero byte, and a role (1
- * byte).
+ * Parses a Raft configuration. It starts with a version (1 byte) and the number of servers (8 bytes). Each server then
+ * has an ID (8 bytes), an address that ends with a zero byte, and a role (1 byte).
  */
-function readVoters(data: Buffer): readonly string[] {
+function readServers(data: Buffer): readonly RaftNode[] {
   const serverCount = Number(data.readBigUInt64LE(1));
   let serverOffset = 1 + 8;
-  return Array.from({ length: serverCount }).flatMap(() => {
+  return Array.from({ length: serverCount }, () => {
+    const id = String(data.readBigUInt64LE(serverOffset));
     const addressStart = serverOffset + 8;
     const addressEnd = data.indexOf(0, addressStart);
-    const address = data.toString('utf8', addressStart, addressEnd);
     const roleOffset = addressEnd + 1;
     serverOffset = roleOffset + 1;
-    return data.readUInt8(roleOffset) === voterRole ? [address] : [];
+    const role = storedRoles[data.readUInt8(roleOffset)] ?? 'spare';
+    return { id, address: data.toString('utf8', addressStart, addressEnd), role };
   });
 }
 
@@ -155,7 +158,8 @@ function readSegment(data: Buffer): readonly RaftLogEntry[] {
 }
 
 const configurationEntryType = 3;
-const voterRole = 1;
+/** The roles by their number in a configuration, which differs from their number in dqlite's protocol. */
+const storedRoles = ['stand-by', 'voter', 'spare'];
 const batchHeaderBytes = 16;
 const entryHeaderBytes = 16;
 /** In the `.meta` file of a snapshot, the Raft configuration follows a header of this size. */

@@ -35,6 +35,7 @@ import { withFormerMemberWarnings } from './observe/former-members.ts';
 import { withMicroovnAdvice } from './observe/product-advice.ts';
 import { withTunnelAddressWarnings } from './observe/tunnel-addresses.ts';
 import { microovnRecoverAction } from './recover.ts';
+import { createOvsdbMembershipReader } from '../recovery/stored-membership.ts';
 import { ovsdbDisk } from '../disk.ts';
 import { microovnFiles } from './files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
@@ -243,6 +244,7 @@ export const microovn = defineRecipe({
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
   buildIdleWaitCommand: waitForExitCommand('microovn', 90),
   actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
+  readStoredMembership: createOvsdbMembershipReader(getDatabaseFile),
   disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
   files: microovnFiles,
   troubles: withSolutions(microovnTroubles, microovnSolutions, chassisFollowsScript),

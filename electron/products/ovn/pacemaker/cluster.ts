@@ -12,7 +12,7 @@ import {
 } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
-const corosyncConfFile = '/etc/corosync/corosync.conf';
+export const corosyncConfFile = '/etc/corosync/corosync.conf';
 /**
  * The file with the token by which pcs on one node authenticates to pcsd on another. pcs sends the token in base64, and
  * pcsd garbles the characters `=`, `+` and `/`. So the token is a UUID of 36 characters, whose base64 has none of

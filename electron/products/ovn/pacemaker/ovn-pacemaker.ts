@@ -26,6 +26,7 @@ import { listConnectionsByProtocol } from '../connections.ts';
 import { createPacemakerComparer } from './takeover.ts';
 import { pacemakerTroubles } from './troubles/troubles.ts';
 import { pacemakerRecoverAction } from './actions/recover.ts';
+import { readCorosyncMembership } from './stored-membership.ts';
 import { ovsdbDisk } from '../disk.ts';
 import { pacemakerFiles } from './files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
@@ -136,6 +137,7 @@ export const ovnPacemaker = defineRecipe({
   // cluster.
   buildIdleWaitCommand: waitForExitCommand('pcs', 180),
   actions: [...pacemakerActions, pacemakerRecoverAction],
+  readStoredMembership: readCorosyncMembership,
   disk: ovsdbDisk('/var/lib/ovn'),
   files: pacemakerFiles,
   troubles: withSolutions(pacemakerTroubles, pacemakerSolutions, chassisFollowsScript),

@@ -44,7 +44,7 @@ export interface OvnRaftSettings {
   readonly demo: boolean;
 }
 
-export const getRaftDatabaseFile = (database: RaftOvnDatabase) => `/var/lib/ovn/ovn${database.id}_db.db`;
+export const getRaftDatabaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/ovn${id}_db.db`;
 export const getRaftControlSocket = (database: RaftOvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
 export const getRaftClientSocket = (database: RaftOvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
 

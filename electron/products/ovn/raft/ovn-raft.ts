@@ -33,6 +33,8 @@ import { ovnRaftPorts } from '../traffic/ports.ts';
 import { listConnectionsByProtocol } from '../connections.ts';
 import { ovnRaftTroubles } from './troubles.ts';
 import { ovnRaftRecoverAction } from './recover.ts';
+import { createOvsdbMembershipReader } from '../recovery/stored-membership.ts';
+import { getRaftDatabaseFile } from './commands.ts';
 import { ovnRaftVersions } from './versions.ts';
 import { ovsdbDisk } from '../disk.ts';
 import { ovnFiles } from '../files.ts';
@@ -130,6 +132,7 @@ export const ovnRaft = defineRecipe({
   planAddMember: planOvnRaftAddNode,
   planRemoveMember: planOvnRaftRemoveNode,
   actions: [addWorkloadAction(/* programPrefix */ ''), renewOvnCertificateAction, ovnRaftRecoverAction],
+  readStoredMembership: createOvsdbMembershipReader((id) => getRaftDatabaseFile({ id })),
   versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),
   files: ovnFiles,

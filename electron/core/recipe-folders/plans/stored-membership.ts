@@ -1,0 +1,53 @@
+import { gzipSync } from 'node:zlib';
+import { packTar } from '../../../lib/tar.ts';
+import { nodeCommand } from '../../recipes/commands.ts';
+import { scriptWithFolderCommand } from '../../recipes/script-with-folder.ts';
+import type { StoredMembershipReader } from '../../recipes/stored-membership.ts';
+import type { NodeCommand, Operator } from '../../steps/step.ts';
+import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
+import { parseStatusLine } from '../observe/status-line.ts';
+import { buildScriptArgv } from '../run-script.ts';
+import { memberMarkerFile } from './nodes.ts';
+
+/**
+ * Creates the reader of what a server of a recipe folder has stored about its cluster, from the key `stored` of its
+ * database. A server that responds says the same in its status line, so its files are not read.
+ */
+export const createFolderMembershipReader =
+  ({ databases }: RecipeFile): StoredMembershipReader =>
+  async (operator, { databaseId, replica: { node, answers }, isNodeRunning, runAnywhere }) => {
+    if (answers) return 'unreadable';
+    const { stored = null } = databases.find(({ id }) => id === databaseId) ?? {};
+    if (stored === null) return (await operator.readFile(node, memberMarkerFile)) === null ? 'none' : 'unreadable';
+    if ((await operator.listFolder(node, stored.folder)) === null) return 'none';
+    const result = isNodeRunning
+      ? await operator.attempt(buildInPlaceCommand(stored, node))
+      : await runAnywhere(await buildCommandWithCopy(operator, stored, node));
+    const line = result?.exitCode === 0 ? parseStatusLine(result.stdout) : null;
+    if (line === null || !('status' in line)) return 'unreadable';
+    const { cluster = null, members = [] } = line.status;
+    const servers = members.map(({ id, address = '', votes }) => ({
+      id: id ?? address,
+      address,
+      role: votes === false ? 'learner' : 'voter',
+    }));
+    return servers.length === 0 ? 'none' : { clusterId: cluster, servers };
+  };
+
+type StoredKey = NonNullable<FileDatabase['stored']>;
+
+const buildInPlaceCommand = ({ folder, status }: StoredKey, node: string): NodeCommand => ({
+  ...nodeCommand(node, ...buildScriptArgv(status, /* user */ null, /* timeoutMs, only for a user */ 0)),
+  environment: { file: folder },
+});
+
+/** Builds a command that brings a copy of a stopped node's files along. */
+async function buildCommandWithCopy(
+  operator: Operator,
+  { folder, status: script }: StoredKey,
+  node: string,
+): Promise<NodeCommand> {
+  const files = [...((await operator.readFolder(node, folder)) ?? [])];
+  const archive = await packTar(files.map(([path, content]) => ({ path, content, mode: 0o600 })));
+  return scriptWithFolderCommand(node, { script }, `files-of-${node}.tar.gz`, gzipSync(archive, { level: 1 }));
+}
