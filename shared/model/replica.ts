@@ -256,6 +256,8 @@ export interface StoredMembership {
   /** As printed. Null if the product stores none. */
   readonly clusterId: string | null;
   readonly servers: readonly KnownServer[];
+  /** For a monitor, such as Sentinel: the node that it takes for the primary, and the term of that choice. */
+  readonly primary?: { readonly node: string | null; readonly term: number };
 }
 
 /** A server in a replica's list of servers. */

@@ -3,10 +3,12 @@ import type { ActionInfo } from '../model/recipe.ts';
 import type { KnownServer, Replica, StoredMembership } from '../model/replica.ts';
 import { hasElections } from '../model/replication.ts';
 import { formatList, plural } from '../text/sentences.ts';
+import { findMonitorGroup } from './monitored-primary.ts';
+import { getTally } from './quorum.ts';
 import type { Remedy } from './remedy.ts';
 
 // The single place that decides whether a server that is down still belongs to the cluster that the lab runs. The
-// guard, the repairs and the warnings all use it. For databases without elections, see second-primary.ts.
+// guard, the repairs and the warnings all use it. For the return of an old primary, see second-primary.ts.
 // A regular change of members keeps the majorities of the old and the new member list overlapping. A forced recovery
 // does not, so the servers that it has left behind can elect a leader of their own.
 
@@ -24,6 +26,8 @@ export interface StaleServer {
   readonly isLeftBehind: boolean;
   /** Set if its files cannot be read, so that it is only known that the running cluster does not list it. */
   readonly isAssumed: boolean;
+  /** Set if the server is a monitor: the node that it still takes for the primary, in place of the one that runs. */
+  readonly formerPrimary?: string;
 }
 
 interface Member extends StoredMembership {
@@ -56,13 +60,13 @@ export const listStaleServers = ({
 }: {
   readonly databases: readonly DatabaseView[];
 }): readonly StaleServer[] =>
-  databases.filter(storesMembership).flatMap((database) => {
-    if (database.replicas.every(({ stored }) => stored === undefined)) return [];
-    const members = listMembers(database);
-    return members
-      .filter(({ replica }) => isAway(replica) && !mayLead(replica) && !findFollowedLeader(database, replica))
-      .flatMap((member) => compareWithOthers(database, member, members) ?? []);
-  });
+  databases.flatMap((database) =>
+    storesMembership(database) ? listStaleVoters(database) : listStaleMonitors(database, databases),
+  );
+
+/** Whether a database is a group of monitors of which too few respond to have promoted a replica. */
+export const isMonitorMinority = ({ traits, replicas }: DatabaseView): boolean =>
+  traits.leaderless === true && 2 * replicas.filter(({ answers }) => answers).length <= replicas.length;
 
 /** Whether bringing a stale server back can create a second cluster, which accepts writes that the other never sees. */
 export const canFormSecondCluster = ({ ownQuorum }: StaleServer): boolean => ownQuorum.length > 0;
@@ -94,9 +98,11 @@ const isBehindCutLink = ({ database, node }: StaleServer): boolean =>
  * @param servers at least one
  */
 export function describeStaleServers(servers: readonly [StaleServer, ...StaleServer[]]): string {
-  const [{ node, ownQuorum, otherQuorum, isOtherRunning, isAssumed }] = servers;
-  const names = formatList(servers.map(({ database }) => database.short));
+  const [{ node, ownQuorum, otherQuorum, isOtherRunning, isAssumed, formerPrimary, database }] = servers;
+  const names = formatList(servers.map((server) => server.database.short));
   const others = formatList(otherQuorum);
+  if (formerPrimary !== undefined)
+    return `${database.promotedBy} on ${node} still takes ${formerPrimary} for the primary of ${names}, since it has not promoted ${others}. Once it is back, it can discard the writes of ${others}`;
   const otherCluster = isOtherRunning ? `the cluster that runs on ${others}` : `the cluster of ${others}`;
   const finding = `${node} does not belong to ${otherCluster}`;
   if (ownQuorum.length === 0) return `${finding}, but still has its old files of ${names}`;
@@ -106,6 +112,42 @@ export function describeStaleServers(servers: readonly [StaleServer, ...StaleSer
   return isAssumed
     ? `${finding}, and its files cannot be read. ${company}, it may form ${consequence}`
     : `${finding}. ${company}, it would form ${consequence}`;
+}
+
+function listStaleVoters(database: DatabaseView): readonly StaleServer[] {
+  if (database.replicas.every(({ stored }) => stored === undefined)) return [];
+  const members = listMembers(database);
+  return members
+    .filter(({ replica }) => isAway(replica) && !mayLead(replica) && !findFollowedLeader(database, replica))
+    .flatMap((member) => compareWithOthers(database, member, members) ?? []);
+}
+
+/**
+ * Lists the monitors that would undo a promotion by hand. A monitor only accepts a new primary from one with a later
+ * term, and a promotion by hand raises no term.
+ */
+function listStaleMonitors(database: DatabaseView, databases: readonly DatabaseView[]): readonly StaleServer[] {
+  const monitors = findMonitorGroup(database, databases);
+  if (monitors === undefined || !isMonitorMinority(monitors)) return [];
+  const { leaders } = getTally(database);
+  if (leaders.length === 0) return [];
+  const choices = monitors.replicas.flatMap(({ node, answers, stored }) =>
+    !answers && typeof stored === 'object' && stored.primary !== undefined
+      ? [{ monitor: node, ...stored.primary }]
+      : [],
+  );
+  const terms = [...choices, ...monitors.replicas.filter(({ answers }) => answers)].map(({ term }) => term ?? 0);
+  const stale = choices.filter(({ node, term }) => !leaders.includes(node ?? '') && term === Math.max(...terms));
+  return stale.map(({ monitor, node }) => ({
+    database,
+    node: monitor,
+    ownQuorum: stale.map((one) => one.monitor),
+    otherQuorum: leaders,
+    isOtherRunning: true,
+    isLeftBehind: true,
+    isAssumed: false,
+    formerPrimary: node ?? 'another server',
+  }));
 }
 
 /** Lists the replicas whose member list is known, or has to be assumed. */

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { waitForInspectedView } from '../endurance/place-suite.ts';
-import { setUpFolderLab } from './folder-lab.ts';
+import { getLeaderNodeName, setUpFolderLab } from './folder-lab.ts';
 import { quorate } from './quorate.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
@@ -84,5 +84,32 @@ describe.each([
     await expectRefusal('start');
     await lab.do('start', 'node-1', '--force');
     await lab.do('destroy', '--yes');
+  });
+});
+
+describe('the stopped Sentinels of valkey', () => {
+  const lab = setUpFolderLab('valkey', 'stale');
+
+  it('may come back after a failover, but not after a promotion by hand', async () => {
+    expect((await quorate('deploy', 'valkey', '--name', lab.name)).exitCode).toBe(0);
+    await lab.do('kill', 'node-1');
+    const view = await waitForInspectedView(lab.name, (one) => getLeaderNodeName(one) !== 'no leader');
+    const primary = getLeaderNodeName(view);
+    const replica = primary === 'node-2' ? 'node-3' : 'node-2';
+    await lab.on(primary, `test "$(primary-address)" = "$address"`);
+    await lab.do('kill', replica);
+    for (const node of ['node-1', replica]) await lab.do('start', node);
+    await lab.healthy();
+
+    for (const node of ['node-1', primary]) await lab.do('kill', node);
+    await lab.on(replica, 'valkey-cli -e REPLICAOF NO ONE');
+    const { stdout } = await quorate('inspect', lab.name, '--json');
+    expect(stdout).toContain('replica/stale-membership');
+    expect(stdout).not.toContain('quorate start');
+    for (const node of ['node-1', primary])
+      expect(await quorate('start', lab.name, node)).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining(`still takes ${primary} for the primary`),
+      });
   });
 });

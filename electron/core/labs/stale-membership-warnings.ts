@@ -1,5 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import { toReference, type Warning } from '../../../shared/model/warning.ts';
 import { omitKeys } from '../../../shared/omit-keys.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
@@ -9,7 +10,6 @@ import {
   describeStaleServers,
   listStaleServers,
   listStaleServersStartedBy,
-  storesMembership,
   type StaleServer,
 } from '../../../shared/verdict/stale-membership.ts';
 import { isServerDownWarning, isUnusableReplica } from '../../../shared/verdict/warning-kinds.ts';
@@ -33,7 +33,7 @@ export function withStaleMembershipWarnings(view: LabView, actions: readonly Act
         code: 'replica/stale-membership',
         message: `${describeStaleServers([first, ...others])}.`,
         node: name,
-        ...(ownServers.length === 1 ? { database: first.database.id } : {}),
+        ...(ownServers.length === 1 && first.formerPrimary === undefined ? { database: first.database.id } : {}),
         ...chooseAdvice(view, first, ownServers),
       },
     ];
@@ -64,7 +64,9 @@ function chooseAdvice(view: LabView, server: StaleServer, ownServers: readonly S
   const { node, otherQuorum, isOtherRunning, isLeftBehind } = server;
   const others = formatList(otherQuorum);
   const removal = { do: 'remove-member', node, force: true } as const;
-  const isStaleInAll = ownServers.length === view.databases.filter(storesMembership).length;
+  const isStaleInAll = view.databases
+    .filter(hasElections)
+    .every((one) => ownServers.some(({ database }) => database === one));
   const isStillListed = view.members.some((member) => member.node === node);
   if (isOtherRunning && isLeftBehind && isStaleInAll && isStillListed)
     return advise(view.name, `Do not start it. The cluster has gone on without its vote, so remove it`, removal);

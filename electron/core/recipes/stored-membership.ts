@@ -1,6 +1,11 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { KnownServer, Replica } from '../../../shared/model/replica.ts';
-import { findFollowedLeader, isAway, storesMembership } from '../../../shared/verdict/stale-membership.ts';
+import {
+  findFollowedLeader,
+  isAway,
+  isMonitorMinority,
+  storesMembership,
+} from '../../../shared/verdict/stale-membership.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
@@ -26,6 +31,8 @@ export interface StoredMembershipRequest {
 export interface MembershipOnDisk {
   readonly clusterId: string | null;
   readonly servers: readonly (Omit<KnownServer, 'node'> & { readonly node?: string })[];
+  /** For a monitor: the address that it takes for the primary, and the term of that choice. */
+  readonly primary?: { readonly address: string; readonly term: number };
 }
 
 /**
@@ -48,6 +55,7 @@ const readTimeoutMs = 8000;
  * out, since it has the member list of its leader.
  */
 export function listReplicasToRead(database: DatabaseView): readonly Replica[] {
+  if (isMonitorMinority(database)) return database.replicas.filter((replica) => !replica.answers && isAway(replica));
   if (!storesMembership(database) || database.replicas.length < 2 || !database.replicas.some(isAway)) return [];
   return database.replicas.filter((replica) =>
     replica.answers
@@ -81,7 +89,13 @@ export async function readStoredMembership(
   const servers = stored.servers.map((server) => ({ ...server, node: server.node ?? findNode(server.address, nodes) }));
   const isOwnEntryUncertain =
     servers.every(({ node }) => node !== replica.node) && servers.some(({ node }) => node === null);
-  return isOwnEntryUncertain ? 'unreadable' : { clusterId: stored.clusterId, servers };
+  if (isOwnEntryUncertain) return 'unreadable';
+  const { clusterId, primary } = stored;
+  return {
+    clusterId,
+    servers,
+    ...(primary && { primary: { node: findNode(primary.address, nodes), term: primary.term } }),
+  };
 }
 
 /** Returns the databases with `stored` on each replica that needs it. What they already have is not read again. */

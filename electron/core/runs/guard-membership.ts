@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import {
   canFormSecondCluster,
   describeStaleServers,
   listStaleServers,
-  storesMembership,
 } from '../../../shared/verdict/stale-membership.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { readRequestOrGuess } from '../labs/lab-view.ts';
@@ -24,7 +24,7 @@ export async function refuseStaleMembership(
   howToForce: string,
 ): Promise<void> {
   const recipe = findLabRecipe(deps.recipes, readRequestOrGuess(lab, resources), resources);
-  const read = recipe?.info.databases.some(storesMembership) === true ? recipe.readStoredMembership : undefined;
+  const read = recipe?.info.databases.some(hasElections) === true ? recipe.readStoredMembership : undefined;
   if (read === undefined || returningNodes.length === 0 || resources.nodes.length < 2) return;
   const view = await deps.labs.inspect(lab, { timeoutMs: inspectTimeoutMs, measuresUsage: false });
   const databases = await withStoredMemberships(deps.engine, read, resources.nodes, view.databases);

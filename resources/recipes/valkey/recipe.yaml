@@ -85,6 +85,11 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: exec valkey-status sentinel
+    stored:
+      folder: /etc/valkey
+      status: |
+        awk '$1 == "sentinel" && $3 == "lab" { value[$2] = $4 }
+          END { printf "{\"role\":\"stopped\",\"leader\":\"%s\",\"term\":%d}\n", value["monitor"], value["config-epoch"] }' "$file/sentinel.conf"
 
 prepare:
   - title: Configure Valkey and Sentinel

@@ -71,7 +71,7 @@ const storedShape = section('`stored`', {
   folder: required(nodePathShape, 'The folder in which the server stores the members of its cluster.'),
   status: required(
     scriptShape,
-    'Prints a status line with the role `stopped`, and with the `members` and, if it is stored, the `cluster` that the files in the folder `$file` name. For a stopped node, it runs on a copy of these files, outside that node.',
+    'Prints a status line with the role `stopped`, and with the `members` and, if it is stored, the `cluster` that the files in the folder `$file` name. A `leaderless` monitor prints the `leader` that it takes for the primary, and the `term` of that choice, instead. For a stopped node, it runs on a copy of these files, outside that node.',
   ),
 });
 

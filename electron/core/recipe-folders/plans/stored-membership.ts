@@ -17,7 +17,7 @@ export const createFolderMembershipReader =
   ({ databases }: RecipeFile): StoredMembershipReader =>
   async (operator, { databaseId, replica: { node, answers }, isNodeRunning, runAnywhere }) => {
     if (answers) return 'unreadable';
-    const { stored = null } = databases.find(({ id }) => id === databaseId) ?? {};
+    const { stored = null, leaderless = false } = databases.find(({ id }) => id === databaseId) ?? {};
     if (stored === null) return (await operator.readFile(node, memberMarkerFile)) === null ? 'none' : 'unreadable';
     if ((await operator.listFolder(node, stored.folder)) === null) return 'none';
     const result = isNodeRunning
@@ -25,7 +25,9 @@ export const createFolderMembershipReader =
       : await runAnywhere(await buildCommandWithCopy(operator, stored, node));
     const line = result?.exitCode === 0 ? parseStatusLine(result.stdout) : null;
     if (line === null || !('status' in line)) return 'unreadable';
-    const { cluster = null, members = [] } = line.status;
+    const { cluster = null, members = [], leader, term = 0 } = line.status;
+    if (leaderless && leader !== undefined)
+      return { clusterId: cluster, servers: [], primary: { address: leader, term } };
     const servers = members.map(({ id, address = '', votes }) => ({
       id: id ?? address,
       address,
