@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { buildVerdictInput } from '../../test/fakes/shared/judged.ts';
+import { buildVerdictInput, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { database, replica } from '../../test/fakes/shared/replicas.ts';
+import { valkeyWithSentinel } from '../../test/fakes/shared/sentinel.ts';
 import type { Replica, StoredMembership } from '../model/replica.ts';
 import { listRepairs } from './repairs.ts';
 import { describeStaleServers, listStaleServers } from './stale-membership.ts';
@@ -103,4 +104,16 @@ it('offers to start only the stopped nodes that still belong to the cluster', ()
   expect(listRepairs(buildVerdictInput([toDatabase(states)], ['node-3', 'node-4']), [])).toEqual([
     { do: 'start', nodes: ['node-4'] },
   ]);
+});
+
+it.for([
+  ['a promotion by hand', 4, 'node-1', ['node-1', 'node-3']],
+  ['a new monitor, whose term starts again', 0, 'node-1', ['node-1', 'node-3']],
+  ['a failover', 5, 'node-1', []],
+  ['no change of the primary', 4, 'node-2', []],
+] as const)('finds the monitors that would undo %s', ([, term, node, expected]) => {
+  const [valkey, sentinel] = valkeyWithSentinel(['dead', 'active', 'dead'], 2);
+  const stopped = { stored: { clusterId: null, servers: [], primary: { node, term: 4 } } };
+  const monitors = withReplicaOverrides(sentinel, { 'node-1': stopped, 'node-2': { term }, 'node-3': stopped });
+  expect(listStaleServers({ databases: [valkey, monitors] }).map((server) => server.node)).toEqual(expected);
 });

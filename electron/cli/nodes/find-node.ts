@@ -2,6 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
 import { resolveTargetsViaBackend } from '../../../shared/rpc/resolve-nodes.ts';
 import { findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
+import { describeStaleServers, listStaleServers } from '../../../shared/verdict/stale-membership.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { requireLabNodes, requireRunningNode } from '../../engines/nodes/running-node.ts';
 import { requireEngine, printNote, type CliContext, type EngineCliContext } from '../cli.ts';
@@ -75,8 +76,8 @@ export async function resolveRunningNode(
 }
 
 /**
- * Replaces the advice to start or resume a node if that would create a second primary, or if the lab cannot be
- * inspected to rule that out. Otherwise returns the error as it is.
+ * Replaces the advice to start or resume a node if that would create a second primary or cluster, or if the lab cannot
+ * be inspected to rule that out. Otherwise returns the error as it is.
  */
 async function withSafeAdvice(cli: CliContext, error: LabError, lab: string, node: string): Promise<LabError> {
   const view = await requireEngine(cli)
@@ -87,8 +88,10 @@ async function withSafeAdvice(cli: CliContext, error: LabError, lab: string, nod
     });
   // `start` also stands for resuming a paused node.
   const risk = view === null ? undefined : findSecondPrimaryRisk(view, 'start', [node], []);
-  if (risk === null) return error;
-  return new LabError(error.code, [error.message, ...(risk === undefined ? [] : [risk.caution])].join(' '), {
+  const staleServer = view === null ? undefined : listStaleServers(view).find((server) => server.node === node);
+  if (risk === null && staleServer === undefined) return error;
+  const caution = staleServer === undefined ? risk?.caution : `${describeStaleServers([staleServer])}.`;
+  return new LabError(error.code, [error.message, caution ?? []].flat().join(' '), {
     fix: `Use another node, or see the repairs: \`quorate inspect ${lab}\``,
     cause: error,
   });

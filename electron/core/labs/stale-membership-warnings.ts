@@ -67,9 +67,9 @@ function chooseAdvice(view: LabView, server: StaleServer, ownServers: readonly S
   const isStaleInAll = view.databases
     .filter(hasElections)
     .every((one) => ownServers.some(({ database }) => database === one));
-  const isStillListed = view.members.some((member) => member.node === node);
+  const isStillListed = view.members.some((member) => (member.node ?? member.name) === node);
   if (isOtherRunning && isLeftBehind && isStaleInAll && isStillListed)
-    return advise(view.name, `Do not start it. The cluster has gone on without its vote, so remove it`, removal);
+    return advise(view.name, 'Do not start it. The cluster has gone on without its vote, so remove it', removal);
   if (!canFormSecondCluster(server))
     return { fix: `A start does not make it a member. It has to join the cluster of ${others} anew.` };
   const doubt = 'It is not known which cluster has the data to keep.';

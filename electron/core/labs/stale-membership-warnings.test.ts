@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { advise } from '../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
+import { threeNodeLab } from '../../../test/fakes/shared/lab-view.ts';
+import { database, replica } from '../../../test/fakes/shared/replicas.ts';
+import { withStaleMembershipWarnings } from './stale-membership-warnings.ts';
+
+const stored = (clusterId: string, ...numbers: number[]) => ({
+  clusterId,
+  servers: numbers.map((n) => ({ id: `${clusterId}${n}`, address: `10.0.0.${n}`, node: `node-${n}` })),
+});
+const oldVoter = { kind: 'stopped', answers: false, stored: stored('old', 1, 2, 3) } as const;
+const recovered = database([
+  replica(1, { kind: 'leader', leads: true, stored: stored('new', 1) }),
+  replica(2, oldVoter),
+  replica(3, oldVoter),
+]);
+const stoppedWarning = (node: string): Warning => ({
+  code: 'replica/stopped',
+  message: `OVN NB is stopped on ${node}.`,
+  node,
+  database: 'nb',
+  ...advise('lab', 'Start it', { do: 'type', node, command: 'systemctl start nb' }),
+});
+const check = (overrides: Partial<LabView> = {}) =>
+  withStaleMembershipWarnings(
+    threeNodeLab([recovered], { warnings: ['node-2', 'node-3'].map(stoppedWarning), ...overrides }),
+    [],
+  );
+
+it('replaces the advice to start the old servers, and advises nothing while the better data is not known', () => {
+  const view = check();
+  expect(view.warnings.map(({ code, node, fix, followsFrom }) => [code, node, fix ?? followsFrom?.code])).toEqual([
+    ['replica/stale-membership', 'node-2', expect.stringContaining('It is not known')],
+    ['replica/stale-membership', 'node-3', expect.stringContaining('It is not known')],
+    ['replica/stopped', 'node-2', 'replica/stale-membership'],
+    ['replica/stopped', 'node-3', 'replica/stale-membership'],
+  ]);
+  expect(listRepairs(view, [])).toEqual([]);
+});
+
+it('advises removing the old voters that the running cluster still lists as members', () => {
+  const members = [{ name: 'node-1' }, { name: 'node-2' }, { name: 'third', node: 'node-3' }] as MemberView[];
+  expect(listRepairs(check({ members }), [])).toEqual([
+    { do: 'remove-member', node: 'node-2', force: true },
+    { do: 'remove-member', node: 'node-3', force: true },
+  ]);
+});
