@@ -110,7 +110,12 @@ export async function guardStop(
 }
 
 /** Formats the command that performs the action despite the guard, for the fix of a refusal. */
-function formatForceCommand(lab: string, action: NodeAction, nodeNames: readonly string[] = [], zone?: string): string {
+export function formatForceCommand(
+  lab: string,
+  action: NodeAction,
+  nodeNames: readonly string[] = [],
+  zone?: string,
+): string {
   const target = zone ?? (nodeNames.length === 1 ? nodeNames : []);
   return `\`${['quorate', action, lab, target, '--force'].flat().join(' ')}\` in a shell`;
 }

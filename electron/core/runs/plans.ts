@@ -6,6 +6,7 @@ import type { FollowUp, LabRequest, NextAction } from '../../../shared/model/req
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { refuseStaleMembership } from './guard-membership.ts';
+import { formatForceCommand } from './guard-nodes.ts';
 import { forceParameter } from '../recipes/losses.ts';
 import { buildDestroySteps } from './destroy-steps.ts';
 import { preserveAppliedActions } from './recovery/applied-actions.ts';
@@ -315,10 +316,14 @@ export class RunPlanner {
   ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly nodesToDelete?: readonly string[] }> {
     const { title, action, node, settings } = await this.resolveAction(lab, input);
     const labState = await this.readActionContext(lab);
-    if (action.info.repairs === 'server' && node !== null && settings[forceParameter.key] !== true) {
-      const howToForce = `\`quorate restart ${lab} ${node} --force\` in a shell`;
-      await refuseStaleMembership(this.deps, lab, labState.resources, [node], howToForce);
-    }
+    if (action.info.repairs === 'server' && node !== null && settings[forceParameter.key] !== true)
+      await refuseStaleMembership(
+        this.deps,
+        lab,
+        labState.resources,
+        [node],
+        formatForceCommand(lab, 'restart', [node]),
+      );
     // If the action makes a node rejoin in a certain role, the title names that role.
     const rejoinRole =
       labState.view === null || node === null
