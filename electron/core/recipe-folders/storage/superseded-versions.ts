@@ -58,7 +58,8 @@ export function adaptRecipeToOldImage(
     const updateScripts = hasServiceScriptChanged
       ? [buildServiceUpdate(currentService.name, oldService.run, currentService.run)]
       : [];
-    return { ...database, status: [...updateScripts, embedPrograms(database.status, programs)].join('\n') };
+    const stored = database.stored && { ...database.stored, status: embedPrograms(database.stored.status, programs) };
+    return { ...database, stored, status: [...updateScripts, embedPrograms(database.status, programs)].join('\n') };
   });
   const data = currentRecipe.data && { ...currentRecipe.data, programs };
   return { ...embedInStepsAndClient(currentRecipe, programs), needs: oldRecipe.needs, services, databases, data };
