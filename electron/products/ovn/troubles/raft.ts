@@ -39,6 +39,7 @@ export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
     freezeScript: signalNorthboundScript(layout, 'STOP'),
   }),
   ...fileTroubles(layout),
+  ...(['nb', 'sb'] as const).map((id) => recoveredByHandTrouble(layout, id)),
   ...networkTroubles(layout),
   ...raftMarginTroubles(layout),
 ];
@@ -97,6 +98,40 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${startCommand}
       },
     },
   ];
+}
+
+/** The recovery of ovsdb(7), after which the daemons reject the new cluster, because its log begins again. */
+function recoveredByHandTrouble(layout: OvnLayout, id: 'nb' | 'sb'): Trouble {
+  const name = id === 'nb' ? 'Northbound' : 'Southbound';
+  const file = `${layout.dataDir}/ovn${id}_db.db`;
+  const stopCommand = layout.stopCommand.replace(/nb$/, id);
+  const startCommand = layout.startCommand.replace(/nb$/, id);
+  const readAddress = `ovsdb-tool db-local-address ${file}`;
+  return {
+    name: `${name.toLowerCase()}-recovered`,
+    title: `The ${name} was recovered by hand`,
+    stage: [
+      // Without these writes, the new log would soon be as long as the old one.
+      {
+        on: 'leader',
+        run: `for i in $(seq 100); do ovn-${id}ctl set ${id.toUpperCase()}_Global . external_ids:n=$i; done`,
+      },
+      { on: 'leader', run: readAddress, save: 'remote' },
+      { on: 'all', run: stopCommand },
+      {
+        on: 'leader',
+        run: `ovsdb-tool cluster-to-standalone /tmp/standalone.db ${file}\nrm ${file}
+ovsdb-tool create-cluster ${file} /tmp/standalone.db "$remote"\n${startCommand}`,
+      },
+      {
+        on: 'followers',
+        run: `own=$(${readAddress})\nrm ${file}
+ovsdb-tool join-cluster ${file} OVN_${name} "$own" "$remote"\n${startCommand}`,
+      },
+    ],
+    says: { about: 'all', code: 'northd/not-working', texts: [`${id}-cluster-state-reset`], quote: 'stale data' },
+    expect: 'no-writes',
+  };
 }
 
 function networkTroubles(layout: OvnLayout): readonly Trouble[] {

@@ -1,9 +1,11 @@
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause, explainError } from '../../../../core/recipes/causes.ts';
 import {
+  adviseClusterStateReset,
   commitLogPatterns,
   connectionLogPatterns,
   adviseUnresponsiveDaemon,
+  staleServerPattern,
   unresponsiveReasonTexts,
 } from '../daemons/daemon-advice.ts';
 import type { OvnDaemon } from '../daemons/daemon-process.ts';
@@ -96,11 +98,17 @@ export function explainChassis(
         message: `ovn-controller on ${node} is paused. ${staleFlowsEffect}`,
         ...adviseCommand(labName, 'Resume it', node, 'ovn-appctl -t ovn-controller debug/resume'),
       };
-    case 'disconnected':
+    case 'disconnected': {
+      const remoteRepair = suggestRemoteRepair(context, chassis);
+      const advice = () => adviseClusterStateReset(labName, node, 'ovn-controller', 'sb');
+      const quote = findQuote(node, daemons.controller.log, [staleServerPattern, ...connectionLogPatterns]);
       return {
         message: `ovn-controller on ${node} is not connected to OVN SB. ${staleFlowsEffect}`,
-        ...quoteAndAdvise(connectionLogPatterns, suggestRemoteRepair(context, chassis)),
+        ...(remoteRepair === null
+          ? explainError(quote, [{ pattern: staleServerPattern, advice }])
+          : quoteAndAdvise(connectionLogPatterns, remoteRepair)),
       };
+    }
     case 'unregistered':
       return {
         message: `${node} is not registered as a chassis in OVN SB.`,

@@ -33,6 +33,20 @@ export function restrictConnectionPatterns(addresses: readonly string[]): readon
   return connectionLogPatterns.map(({ source }) => new RegExp(`${prefixPattern}(?:${source})`));
 }
 
+/** The log line of a client that rejects a server, because it has seen a higher log index (ovsdb-cs.c of OVS 3.5). */
+export const staleServerPattern = /server has stale data/;
+
+/**
+ * Advises on a daemon that stays disconnected from a working database, and logs {@link staleServerPattern}. The cluster
+ * was then created anew, so that its log began again (ovn-northd(8) and ovn-controller(8) of OVN 25.03).
+ */
+export const adviseClusterStateReset = (lab: string, node: string, program: string, databaseId: 'nb' | 'sb'): Advice =>
+  advise(lab, 'It remembers a higher log index than the cluster has, as after a recovery. Let it forget that', {
+    do: 'type',
+    node,
+    command: `ovn-appctl -t ${program} ${databaseId}-cluster-state-reset`,
+  });
+
 /** Patterns of log lines that show why a client of OVSDB cannot commit. */
 export const commitLogPatterns = [/transaction error/];
 

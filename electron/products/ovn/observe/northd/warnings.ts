@@ -3,7 +3,13 @@ import type { Quote } from '../../../../../shared/model/quote.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explainError, adviseUnknownCause } from '../../../../core/recipes/causes.ts';
-import { commitLogPatterns, connectionLogPatterns, adviseUnresponsiveDaemon } from '../daemons/daemon-advice.ts';
+import {
+  adviseClusterStateReset,
+  commitLogPatterns,
+  connectionLogPatterns,
+  adviseUnresponsiveDaemon,
+  staleServerPattern,
+} from '../daemons/daemon-advice.ts';
 import type { OvnDaemon } from '../daemons/daemon-process.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
@@ -104,8 +110,13 @@ function suggestRepair(
         restartCommand: formatServiceCommand(nodes, node, 'restart', ovnServices.northd),
       });
     }
-    case 'disconnected':
-      return explainError(quoteLog(connectionPatternsWithout(getOption(node, otherDatabaseIds[fault.databaseId]))), []);
+    case 'disconnected': {
+      const otherOption = getOption(node, otherDatabaseIds[fault.databaseId]);
+      // A server that is rejected has been reached, so errors about the other servers matter less.
+      const quote = quoteLog(excludeRemotes([staleServerPattern, ...connectionLogPatterns], otherOption));
+      const advice = () => adviseClusterStateReset(lab, node, 'ovn-northd', fault.databaseId);
+      return explainError(quote, [{ pattern: staleServerPattern, advice }]);
+    }
     case 'stuck':
       return adviseSearchingLog(quoteLog([...commitLogPatterns, /commit failed/]), setup.logPath);
     case 'stopped':
@@ -130,10 +141,10 @@ function adviseSearchingLog(quote: Quote | null, logPath: string): Advice {
 }
 
 /**
- * Returns patterns for the connection errors that mention none of an option's remotes. northd's log has errors about
- * both databases.
+ * Restricts patterns to the lines that mention none of an option's remotes. northd's log has errors about both
+ * databases.
  */
-function connectionPatternsWithout({ running }: NorthdOption): readonly RegExp[] {
+function excludeRemotes(patterns: readonly RegExp[], { running }: NorthdOption): readonly RegExp[] {
   const exclusions = running.map((remote) => `(?!.*${remote.replaceAll(/\W/g, '\\$&')}\\b)`).join('');
-  return connectionLogPatterns.map(({ source }) => new RegExp(`^${exclusions}.*(?:${source})`));
+  return patterns.map(({ source }) => new RegExp(`^${exclusions}.*(?:${source})`));
 }
