@@ -14,6 +14,7 @@ import { buildOvnNodeKind, type OvnNodeAddresses, type OvnLab } from '../info.ts
 import { exampleNetworkSteps } from '../workloads/example.ts';
 import { planHealthAndPacketSteps } from '../packet.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { commandsStep, nodeCommand, runConcurrently } from '../../../core/recipes/commands.ts';
 import {
   buildAddMemberCommand,
@@ -90,19 +91,26 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
 
 /**
  * Plans the reset of a node that was removed by force, before it joins again. Such a node still has its old state, and
- * its servers still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the node,
- * which moves its data to a backup folder. The step is only planned if there are servers to kick: they prove that the
- * node's data belongs to this cluster.
+ * its servers may still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the
+ * node, which moves its data to a backup folder. The step is only planned if the node's data belongs to this cluster:
+ * it has servers to kick, or one with the cluster's id.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
-  const kickCommands = view === null ? [] : buildMicroovnKickCommands(view, node, /* leavesByItself */ false);
-  if (kickCommands.length === 0) return [];
-  // Only a node that still has its cluster certificate has state to reset.
+  if (view === null) return [];
+  const kickCommands = buildMicroovnKickCommands(view, node, /* leavesByItself */ false);
+  const hasServerOfCluster = view.databases.some((database) => {
+    const replica = findReplica(database, node);
+    return replica?.clusterId != null && replica.foreign !== true;
+  });
+  if (kickCommands.length === 0 && !hasServerOfCluster) return [];
+  // Only a node that still has its cluster certificate has state to reset. The daemon responds before it resets the
+  // node, and until then it also passes `waitready`.
   const resetCommand = nodeCommand(
     node,
     'sh',
     '-c',
-    `[ ! -e ${microovnCommonFolder}/state/cluster.crt ] || microovn cluster remove ${node} --force`,
+    `[ ! -e ${microovnCommonFolder}/state/cluster.crt ] || microovn cluster remove ${node} --force || exit
+until microovn cluster list 2>&1 | grep -q 'not yet initialized'; do sleep 0.2; done`,
   );
   const title = `Reset ${node}, which was removed from the cluster`;
   return [
