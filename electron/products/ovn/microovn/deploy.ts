@@ -22,7 +22,6 @@ import {
   buildJoinCommand,
   buildMicroovnSwitchCommand,
   buildRevokeTokenCommand,
-  microovnCommonFolder,
   buildMicroovnKickCommands,
 } from './commands.ts';
 import { explainMicroovnError } from './explain.ts';
@@ -63,7 +62,10 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   if (!form) return infrastructureSteps;
   const members = listMicroovnMembers(lab);
   const isNewCluster = members.size === 0;
-  const seedNode = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
+  // Old tokens are deleted in the seed node's own replica, which a spare does not have.
+  const isVoter = (node: string) => lab.view?.members.some(({ name, role }) => name === node && role === 'voter');
+  const memberNodes = labNodes.filter(({ node }) => members.has(node));
+  const seedNode = memberNodes.find(({ node }) => isVoter(node)) ?? memberNodes[0] ?? labNodes[0];
   if (seedNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joiningNodes = labNodes.filter(({ node }) => node !== seedNode.node && !members.has(node));
   // The first three members get the service `central` (OVN's databases) and the votes. They join in a first wave, and
@@ -103,14 +105,13 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
     return replica?.clusterId != null && replica.foreign !== true;
   });
   if (kickCommands.length === 0 && !hasServerOfCluster) return [];
-  // Only a node that still has its cluster certificate has state to reset. The daemon responds before it resets the
-  // node, and until then it also passes `waitready`.
+  // The daemon responds before it resets the node, and passes `waitready` meanwhile. In older images, its first reset
+  // fails if it has to kill ovn-controller.
   const resetCommand = nodeCommand(
     node,
     'sh',
     '-c',
-    `[ ! -e ${microovnCommonFolder}/state/cluster.crt ] || microovn cluster remove ${node} --force || exit
-until microovn cluster list 2>&1 | grep -q 'not yet initialized'; do sleep 0.2; done`,
+    `until microovn cluster list 2>&1 | grep -q 'not yet initialized'; do microovn cluster remove ${node} --force; sleep 1; done`,
   );
   const title = `Reset ${node}, which was removed from the cluster`;
   return [

@@ -60,7 +60,13 @@ export async function disableRestart(name: Unit): Promise<void> {
 /** Stops units (kills them after 7 s), and does not start them with the node any more. */
 export async function stop(...names: readonly Unit[]): Promise<void> {
   for (const name of names) writeFileSync(join(SERVICES_FOLDER, name, 'down'), '');
-  await runSystemProgram('sv', ['force-stop', ...names.map((name) => join(SERVICES_FOLDER, name))], 15_000);
+  const folders = names.map((name) => join(SERVICES_FOLDER, name));
+  try {
+    await runSystemProgram('sv', ['force-stop', ...folders], 15_000);
+  } catch {
+    // sv also fails if it has had to kill a unit (sv(8) of runit 2.2). This only fails if one is still not down.
+    await runSystemProgram('sv', ['stop', ...folders], 15_000);
+  }
 }
 
 /** Whether a unit starts with the node. */
