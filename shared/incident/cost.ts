@@ -8,31 +8,20 @@ import { getRolePhrases, formatLogSize } from '../verdict/role-phrases.ts';
 import type { VerdictInput } from '../verdict/verdict-types.ts';
 import { isCutOffAlone, forecastPromotion } from '../verdict/promotion-forecast.ts';
 import { getTally } from '../verdict/quorum.ts';
-import { getRemedyKey, isNodeRemoval, type Remedy } from '../verdict/remedy.ts';
+import { isNodeRemoval, type Remedy } from '../verdict/remedy.ts';
 
 /**
  * Describes, in whole sentences, the harm that a repair can do in this lab. Null if the repair is safe, although the
  * guard can still refuse it. A remedy can bring its own text, a `caution`. Otherwise only an action of the recipe
- * can do harm, and the removal of a node if it is forced or no known cause calls for it.
+ * can do harm, and the removal of a node if it is forced.
  */
 export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
-  if (isNodeRemoval(remedy)) {
-    if (remedy.force === true) return `Removes ${remedy.node} with its data, even if no other node has it.`;
-    return isAdvisedWithoutCause(lab, remedy)
-      ? `Erases the data of ${remedy.node}, which may be intact, and ends any recovery that is in progress there.`
-      : null;
-  }
+  if (isNodeRemoval(remedy))
+    return remedy.force === true ? `Removes ${remedy.node} with its data, even if no other node has it.` : null;
   if (remedy.do !== 'action') return null;
   const action = actions.find(({ id }) => id === remedy.action);
   return describePromotionRisk(lab, remedy, action) ?? describeActionLoss(lab, remedy, action);
-}
-
-/** Whether a remedy is advised, but only by warnings whose cause is not known. */
-function isAdvisedWithoutCause({ warnings = [] }: VerdictInput, remedy: Remedy): boolean {
-  const key = getRemedyKey(remedy);
-  const advising = warnings.filter(({ remedies = [] }) => remedies.some((one) => getRemedyKey(one) === key));
-  return advising.length > 0 && advising.every(({ isCauseUnknown }) => isCauseUnknown === true);
 }
 
 type ActionRemedy = Extract<Remedy, { readonly do: 'action' }>;

@@ -186,16 +186,6 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
   ]);
 });
 
-test('a replacement is only safe if a known cause calls for it', () => {
-  const remedy = { do: 'replace-member', node: 'node-3' } as const;
-  const known: Warning = { code: 'replica/crashing', message: '', node: 'node-3', remedies: [remedy] };
-  const guessed: Warning = { ...known, isCauseUnknown: true };
-  const cost = (...warnings: Warning[]) =>
-    describeRepairCost({ ...buildVerdictInput([cluster(['up', 'up', 'silent'])]), warnings }, remedy, []);
-  expect(cost(guessed)).toContain('Erases the data of node-3');
-  expect([cost(known), cost(guessed, known)]).toEqual([null, null]);
-});
-
 test('a promotion is a risky way if the primary is cut off, and none if a standby is', () => {
   const actions = [{ id: 'promote', promotes: { ends: ['responding'] } }] as unknown as ActionInfo[];
   const cutOff = (alone: number, others: number[]) =>

@@ -151,6 +151,8 @@ export interface ActionInfo {
   readonly repairs?: 'server' | 'old primary' | 'quorum';
   /** Set for the action that promotes its node manually. */
   readonly promotes?: PromotionBehaviour;
+  /** Set if it discards the replica on its node, and copies the data again. */
+  readonly erases?: true;
   /** Set if its purpose is to create a second primary (split brain). */
   readonly splits?: true;
   readonly parameters: readonly Parameter[];

@@ -90,6 +90,11 @@ export interface Replica extends Observed {
    */
   readonly foreign?: true;
   /**
+   * Set if its cluster is known to have been created without data, and not from a backup or from the files of another
+   * cluster. Products need only find this out for a foreign replica.
+   */
+  readonly startedEmpty?: true;
+  /**
    * Set if the engine has disconnected the node from the network of the replica's `address`. No peer can then reach it,
    * even if none has noticed yet.
    */

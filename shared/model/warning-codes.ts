@@ -49,7 +49,7 @@ export const genericWarnings: WarningCodes = {
   'member/other-id': 'The server on a node has another id than the one that the cluster lists for that node.',
   'member/unknown': 'The cluster lists a voter or another member that is no node of the lab.',
   'node/away': 'A member is stopped, paused or disconnected.',
-  'node/not-a-member': 'A node runs, but is not a member of the cluster.',
+  'node/not-a-member': 'A node is not a member of the cluster.',
   'node/out-of-memory': 'A node, or a program in it, was killed because the node used up its memory.',
   'node/removed': 'A node was removed from the cluster, and still has its old database.',
   'proof/interrupted': 'A proof did not restore the lab. Finishing the lab does.',

@@ -14,7 +14,7 @@ import type { VerdictInput } from './verdict-types.ts';
 import { isChangedByOtherProcess } from './other-process.ts';
 import { findInterruption } from './interruption.ts';
 import { keepsAdvice, traceRootCauses } from './root-causes.ts';
-import { isAboutServers, isWorkInProgress } from './warning-kinds.ts';
+import { isAboutRemovedNode, isAboutServers, isWorkInProgress } from './warning-kinds.ts';
 import type { Warning } from '../model/warning.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
@@ -36,7 +36,8 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
   // During an interruption, only what the engine reports about the nodes is certain enough to act on.
   const isInterrupted = findInterruption(lab) !== null;
   // An incomplete lab, whose run was interrupted or has failed, only needs finishing if its headline shows a problem.
-  const isIncompleteAndUnhealthy = () => lab.state === 'incomplete' && computeVerdict(lab, /* now */ 0).mark !== 'ok';
+  const needsFinishing = () =>
+    lab.state === 'incomplete' && !hasFormerMember(lab) && computeVerdict(lab, /* now */ 0).mark !== 'ok';
   const hasFencedNode = (findFencing(lab)?.fencedNodes.length ?? 0) > 0;
   const { rootCauses, outages } = selectAdvisingWarnings(lab);
   const workInProgress = rootCauses.filter(isWorkInProgress);
@@ -52,7 +53,7 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...(isInterrupted ? [] : serverRepairs(lab, rootCauses, actions)),
     ...warningRepairs(outages),
     ...(isInterrupted ? [] : quorumRecoveryRepairs(lab, actions)),
-    ...(isIncompleteAndUnhealthy() ? [{ do: 'finish' } as const] : []),
+    ...(needsFinishing() ? [{ do: 'finish' } as const] : []),
   ];
   // Two remedies are duplicates if they have the same command line.
   const anyLabName = '';
@@ -86,6 +87,18 @@ function selectAdvisingWarnings(lab: VerdictInput): Record<'rootCauses' | 'outag
       return rootCause !== undefined && keepsAdvice(warning, rootCause);
     }),
   };
+}
+
+/**
+ * Whether a warning is about a node that was removed from the cluster. That makes a lab incomplete too, but the node
+ * has old data, so only its warning knows whether finishing the deploy can join it again.
+ */
+function hasFormerMember({ nodes, warnings = [] }: VerdictInput): boolean {
+  const saysRemoved = (warning: Warning, { state }: VerdictInput['nodes'][number]) =>
+    isAboutRemovedNode(warning) || (warning.code === 'node/not-a-member' && state === 'stopped');
+  return nodes.some(
+    (node) => !isMember(node) && warnings.some((warning) => warning.node === node.name && saysRemoved(warning, node)),
+  );
 }
 
 /** Whether a remedy can change anything: it starts no node that runs, and types nothing into one that does not. */

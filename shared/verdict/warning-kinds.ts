@@ -32,6 +32,9 @@ export const explainsAbsence = hasCode(
 /** Whether a warning says that the data of a replica is unusable, so that only a new replica helps. */
 export const isUnusableReplica = hasCode('replica/damaged', 'replica/foreign', 'replica/lost');
 
+/** Whether a warning says that its node was removed from the cluster, or from a part of it. */
+export const isAboutRemovedNode = hasCode('node/removed', 'replica/kicked', 'replica/leftover');
+
 /** Whether a warning reports unfinished work on a server, e.g. a recovery that waits at its target. */
 export const isWorkInProgress = hasCode('replica/restoring');
 

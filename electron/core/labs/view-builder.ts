@@ -9,6 +9,7 @@ import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
 import { withClientViews } from './client-views.ts';
 import { FormerMembers } from './former-members.ts';
+import { withoutHarmfulErasure } from './harmful-erasure.ts';
 import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
 import { InterruptionMask } from './interruption-mask.ts';
@@ -184,7 +185,8 @@ export class LabViewBuilder {
 
   /**
    * Applies the post-processing that all recipes share. It adds the general warnings that the product has not given,
-   * stops offering repairs that have failed, and hides the effects of a snapshot or an interruption.
+   * stops offering repairs that could erase the newest data or have failed, and hides the effects of a snapshot or an
+   * interruption.
    */
   #postProcess(productView: LabView, observers: LabObservers | null): LabView {
     const view = this.resources.recipe?.info.canResize === true ? withReplacementAdvice(productView) : productView;
@@ -193,7 +195,10 @@ export class LabViewBuilder {
     // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
     const withWarnings = this.#debouncer.runRound(
       view.at,
-      (hasPersisted) => withMissingWarnings(withInconsistencyWarnings(view, hasPersisted), actions, hasPersisted),
+      (hasPersisted) => {
+        const harmlessView = withoutHarmfulErasure(withInconsistencyWarnings(view, hasPersisted), actions);
+        return withMissingWarnings(harmlessView, actions, hasPersisted);
+      },
       {
         hasAllData: isProductSettled,
       },

@@ -419,6 +419,13 @@ troubles:
     about: leader
     says: another cluster
     expect: 0
+  removed-while-dead:
+    title: A dead member was removed by hand
+    stage:
+      - { on: follower, act: kill }
+      - run: until etcdctl member remove "$(etcdctl member list | grep -F "//$followerAddress:" | cut -d, -f1)"; do sleep 1; done
+    about: follower
+    says: [is not a member, member replace]
   member-never-started:
     title: A member was added, and never started
     challenge:

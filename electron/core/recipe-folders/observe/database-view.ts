@@ -234,6 +234,7 @@ function buildReplica(
     index: status.index ?? null,
     serverId: status.id ?? null,
     clusterId: status.cluster ?? null,
+    ...(status.startedEmpty === true && { startedEmpty: true }),
     ...(outage === undefined ? {} : { refusesClients: `${node} refuses clients: ${outage}` }),
     ...(facts === undefined
       ? {}

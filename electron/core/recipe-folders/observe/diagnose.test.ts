@@ -92,7 +92,7 @@ it('explains a follower that does not replicate by its log, but not by a line fr
   expect(await fixAfter(20)).toEqual(['The cause is not known.']);
 });
 
-it('does not take an error about the test table for a failed start', async () => {
+it('quotes the error of a server that does not start, unless it is about the test table', async () => {
   const warningAfter = async (text: string) => {
     const lab = new StatusLab(raft());
     lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1));
@@ -101,7 +101,7 @@ it('does not take an error about the test table for a failed start', async () =>
     const { warnings, repairs } = await shown(lab);
     return [warnings[0]?.quote?.text, repairs];
   };
-  expect(await warningAfter('ERROR: bad page')).toEqual(['ERROR: bad page', ['quorate member replace a node-3']]);
+  expect(await warningAfter('ERROR: bad page')).toEqual(['ERROR: bad page', []]);
   expect(await warningAfter('ERROR: relation "quorate_canary" does not exist')).toEqual([undefined, []]);
 });
 

@@ -9,6 +9,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../observers/problem-debouncer.ts';
 import { buildForeignClusterWarning } from '../../observers/quorum-warnings.ts';
+import { adviseUnknownCause } from '../../recipes/causes.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import { startServicesId, type RecipeFile } from '../format/recipe-file.ts';
 import type { StatusFailure } from './query-status.ts';
@@ -26,9 +27,6 @@ export const warningDelaysMs = {
 } as const;
 
 const noDelayMs = 0;
-
-/** How long a service may take to start its server, before an error in its log counts as a failed start. */
-const startGraceSeconds = 15;
 
 /** The observations from which the warnings about one database are derived. */
 export interface DatabaseWarningFacts {
@@ -149,16 +147,17 @@ function diagnoseUnresponsive(
   const isServerStoppedOnRunningNode = replica.kind === 'stopped';
   if (!isServerStoppedOnRunningNode) return null;
   const quote = findRelevantLogLine(symptom);
-  const { pid = null, secondsInState = 0 } = symptom.serviceReport?.services.get(symptom.service ?? '') ?? {};
+  const { service } = symptom;
   // A service that runs is already trying to start the server, so starting it would change nothing.
-  if (pid !== null) {
-    const hasFailedToStart = quote !== null && secondsInState >= startGraceSeconds;
+  if (symptom.serviceReport?.services.get(service ?? '')?.pid != null)
     return {
       code: 'status/stopped',
-      message: `${database.short} is stopped on ${node}, although the service ${symptom.service ?? ''} runs.`,
-      ...(hasFailedToStart ? adviseOnFailedStart(facts, symptom) : causeMatcher.getAdvice(symptom)),
+      message: `${database.short} is stopped on ${node}, although the service ${service ?? ''} runs.`,
+      ...(causeMatcher.findKnownAdvice(symptom) ?? {
+        ...adviseUnknownCause('The service may be restarting it, so wait a moment.'),
+        ...(quote === null ? {} : { quote }),
+      }),
     };
-  }
   const startAdvice = recipeFile.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(recipeFile, node));
   return {
     code: 'replica/stopped',
@@ -166,18 +165,6 @@ function diagnoseUnresponsive(
     ...startAdvice,
     ...(quote === null ? {} : { quote }),
   };
-}
-
-/**
- * Advises on a server that fails to start. No table of causes lists every way in which data can be damaged, so if none
- * matches, it offers to replace the node. That needs a working cluster, from which the new node gets its data.
- */
-function adviseOnFailedStart({ database, causeMatcher }: DatabaseWarningFacts, symptom: NodeSymptom): Advice {
-  const advice = causeMatcher.getAdvice(symptom);
-  const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, symptom.node);
-  if (advice.isCauseUnknown !== true || replaceAdvice === null || getQuorum(database).state !== 'quorum') return advice;
-  const fix = `${advice.fix} If its data is damaged or foreign, a new member can copy it from the others. ${replaceAdvice.fix}`;
-  return { ...advice, ...replaceAdvice, fix };
 }
 
 /**

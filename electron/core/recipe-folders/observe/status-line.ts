@@ -50,6 +50,7 @@ const statusLineSchema = v.strictObject({
   version: v.optional(textSchema(40)),
   id: v.optional(idSchema),
   cluster: v.optional(idSchema),
+  startedEmpty: v.optional(booleanSchema),
   term: v.optional(integerSchemaFrom(0)),
   index: v.optional(integerSchemaFrom(-1)),
   leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), textSchema(200))),

@@ -50,9 +50,11 @@ it('still restarts a server with TLS that hangs', async () => {
 
 it.each([
   ['down: /etc/service/raft: 60s, normally up', 'quorate do a start-services node-3'],
-  ['run: /etc/service/raft: (pid 7) 60s', 'quorate member replace a node-3'],
-  ['run: /etc/service/raft: (pid 7) 9s', undefined],
-])('only starts a service that is down, and replaces a server that cannot start: %s', async (services, repair) => {
-  const log = '2026-12-26T16:21:00.00000 FATAL: page 7 is not a leaf\n';
-  expect((await show({ role: 'stopped' }, { services, log })).repairs).toEqual(repair === undefined ? [] : [repair]);
-});
+  ['run: /etc/service/raft: (pid 7) 60s', undefined],
+])(
+  'only starts a service that is down, and erases no server that its service may be restarting: %s',
+  async (services, repair) => {
+    const log = '2026-12-26T16:21:00.00000 FATAL: page 7 is not a leaf\n';
+    expect((await show({ role: 'stopped' }, { services, log })).repairs).toEqual(repair === undefined ? [] : [repair]);
+  },
+);

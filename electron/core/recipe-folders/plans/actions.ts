@@ -67,6 +67,7 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
       parameters: canForce ? [...settings, forceParameter] : settings,
       ...(whichNode === null ? {} : { whichNode }),
       ...(loses === null ? {} : { loses }),
+      ...(action.effect === 'replaces node' && repairs === null && { erases: true }),
       ...(cannotHoldWrites && { warns: true }),
       ...(repairs === null ? {} : { repairs }),
       ...(isManualPromotion ? { promotes: promotionEffects } : {}),

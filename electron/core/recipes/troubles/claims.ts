@@ -78,6 +78,12 @@ export const noOtherCause = (allowedCodes: readonly WarningCode[]): TroubleClaim
     warnings.every(({ code }) => !specificCauseCodes.includes(code) || allowedCodes.includes(code)),
 });
 
+/** Claims that `quorate finish` is not offered, which cannot join a stopped node that has the files of a member. */
+export const noFinishOffered: TroubleClaim = {
+  text: 'finishing the deploy is not offered',
+  isSatisfied: (view) => listRepairs(view, []).every((remedy) => remedy.do !== 'finish'),
+};
+
 /** Claims that no restart is offered while a link has a fault, which a restart would not repair. */
 export const noRestartForLinks: TroubleClaim = {
   text: 'no restart is offered for a bad link',

@@ -1,3 +1,4 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { quoteLogLine } from '../../../core/recipes/causes.ts';
@@ -80,6 +81,25 @@ export function listNodesWithDifferentClusterCertificate(
   });
   const highestWeight = Math.max(...weights);
   return withCertificate.filter((_, index) => (weights[index] ?? 0) < highestWeight).map(({ node }) => node);
+}
+
+/**
+ * Sets `startedEmpty` on the foreign replicas whose cluster certificate no other node has. `lxc cluster enable` creates
+ * a new one, whereas `recover-from-quorum-loss` keeps the old one.
+ * @param evidence that of all nodes, including the foreign ones
+ */
+export function markEmptyStarts(database: DatabaseView, { members }: ClusterEvidence): DatabaseView {
+  if (database.replicas.every(({ foreign }) => foreign !== true)) return database;
+  const getFingerprint = (node: string) => members.find((one) => one.node === node)?.clusterCertificateFingerprint;
+  const ownFingerprints = database.replicas.flatMap(({ node, foreign }) =>
+    foreign === true ? [] : (getFingerprint(node) ?? []),
+  );
+  const replicas = database.replicas.map((replica) => {
+    const fingerprint = getFingerprint(replica.node);
+    const isNew = fingerprint != null && ownFingerprints.length > 0 && !ownFingerprints.includes(fingerprint);
+    return isNew ? { ...replica, startedEmpty: true as const } : replica;
+  });
+  return { ...database, replicas };
 }
 
 /** Returns the nodes whose server certificate has expired or is not valid yet. */

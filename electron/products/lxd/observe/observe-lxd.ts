@@ -15,7 +15,7 @@ import { toObserved } from '../../../core/observers/poll-nodes.ts';
 import { requestDaemon } from './daemon-request.ts';
 import { assessCluster, type ClusterAssessment } from './assessment.ts';
 import { createMemberProbe, type MemberProbe } from './probe-members.ts';
-import type { ClusterEvidence } from './evidence.ts';
+import { markEmptyStarts, type ClusterEvidence } from './evidence.ts';
 import { EvidenceSource } from './member-evidence.ts';
 import { readClusterConfig } from './cluster-config.ts';
 import { ClusterSource } from './cluster-source.ts';
@@ -212,7 +212,7 @@ class LxdWatch implements ProductWatch {
     const { serviceName } = this.productLayout;
     return {
       ...(tables === null ? {} : { config: readClusterConfig(tables.config) }),
-      databases: [probeResult.database],
+      databases: [markEmptyStarts(probeResult.database, this.#collectEvidenceOfAllNodes(servers))],
       members: this.#buildMemberViews(servers, assessment),
       zones: this.#zoneMemory.zones,
       entities: this.#buildEntities(servers),
@@ -358,11 +358,15 @@ class LxdWatch implements ProductWatch {
     return observed.answers ? (value?.rows.nodes ?? null) : null;
   }
 
-  #collectEvidence(servers: readonly LxdServer[]): ClusterEvidence {
+  #collectEvidenceOfAllNodes(servers: readonly LxdServer[]): ClusterEvidence {
     const { value, observed } = this.#cluster.globalDatabaseQuery;
-    const evidence = this.#evidence.getCurrentEvidence(observed.answers ? (value?.rows ?? null) : null, (address) =>
+    return this.#evidence.getCurrentEvidence(observed.answers ? (value?.rows ?? null) : null, (address) =>
       findLxdNodeByAddress(servers, address),
     );
+  }
+
+  #collectEvidence(servers: readonly LxdServer[]): ClusterEvidence {
+    const evidence = this.#collectEvidenceOfAllNodes(servers);
     // Leave out foreign nodes, whose certificates belong to another cluster.
     const foreignNodes = listForeignLxdNodes(servers);
     return { ...evidence, members: evidence.members.filter(({ node }) => !foreignNodes.includes(node)) };

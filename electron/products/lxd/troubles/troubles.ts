@@ -1,4 +1,5 @@
 import { raftRoleNames } from '../../../../shared/model/replication.ts';
+import { noFinishOffered } from '../../../core/recipes/troubles/claims.ts';
 import { clientTimeoutExpression, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
 import type {
   ClientScripts,
@@ -118,6 +119,16 @@ function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
       ],
       says: { about: 'follower', code: 'node/removed' },
       expect: 'followers',
+    },
+    {
+      name: 'removed-while-dead',
+      title: 'A dead member was removed by force',
+      stage: [
+        { on: 'follower', act: 'kill' },
+        { on: 'leader', run: `${dialect.client} cluster remove "$follower" --force --yes` },
+      ],
+      says: { about: 'follower', code: 'node/not-a-member', texts: ['member replace'] },
+      claims: [noFinishOffered],
     },
     {
       name: 'only-voter-lost',

@@ -1,3 +1,4 @@
+import { noFinishOffered } from '../../../core/recipes/troubles/claims.ts';
 import type { RecipeTroubles, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
@@ -138,6 +139,7 @@ const forceRemoved: Trouble = {
     { on: 'leader', run: 'until microovn cluster remove "$follower" --force; do sleep 1; done' },
   ],
   says: { about: 'follower', code: 'replica/leftover', texts: ['member remove'] },
+  claims: [noFinishOffered],
   expect: 0,
 };
 

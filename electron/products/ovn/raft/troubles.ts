@@ -1,7 +1,9 @@
+import { noFinishOffered } from '../../../core/recipes/troubles/claims.ts';
 import type { FaultStep, RecipeTroubles, Trouble, NodeSelector } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
 import {
+  appctlScript,
   debianOvnFolders,
   expiredCertificateOptions,
   replaceCertificateScript,
@@ -103,6 +105,21 @@ const recipeSpecificTroubles: readonly Trouble[] = [
   },
 ];
 
+const kickedWhileDead: Trouble = {
+  name: 'kicked-while-dead',
+  title: 'A dead node was kicked from both databases',
+  stage: [
+    { on: 'follower', act: 'kill' },
+    {
+      on: 'leader',
+      run: `until ${appctlScript(ovnRaftLayout)} cluster/kick OVN_Northbound "tcp:$followerAddress:6643"; do sleep 1; done
+until ${appctlScript(ovnRaftLayout, 'sb')} cluster/kick OVN_Southbound "tcp:$followerAddress:6644"; do sleep 1; done`,
+    },
+  ],
+  says: { about: 'follower', code: 'node/not-a-member', texts: ['member replace'] },
+  claims: [noFinishOffered],
+};
+
 /** The troubles of the Raft recipe, for `quorate recipe test`. */
 export const ovnRaftTroubles: RecipeTroubles = {
   client: chassisClient(ovnRaftLayout.runDir, failoverTimeoutSeconds),
@@ -111,6 +128,7 @@ export const ovnRaftTroubles: RecipeTroubles = {
     ...ovsdbRaftTroubles(ovnRaftLayout),
     ...daemonTroubles(ovnRaftLayout.runDir, stopCommands),
     ...recipeSpecificTroubles,
+    kickedWhileDead,
     ...ovnRaftLinkTroubles,
   ],
   variants: ovnRaftVariants,

@@ -75,6 +75,14 @@ export class OvsdbMonitors {
     return tables;
   }
 
+  /**
+   * Runs a transaction in the monitors' session, and resolves to the result of each operation (RFC 7047, 4.1.3).
+   * @throws LabError 'source/silent' | 'source/unreadable'
+   */
+  transact(database: string, operations: readonly Json[], timeoutMs: number): Promise<Json> {
+    return this.session.call('transact', [database, ...operations], timeoutMs);
+  }
+
   cancel(database: string): void {
     const id = ['quorate', database];
     if (!this.#listeners.delete(JSON.stringify(id)) || this.session.isClosed) return;

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
-import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
+import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { isSameStatus, parseRaftClusterStatus, type ClusterStatus } from './cluster-status.ts';
 import { DatabaseServer, firstResponseTimeoutMs, type DatabaseServerOptions } from '../ovsdb/database-server.ts';
@@ -163,6 +163,14 @@ export class DatabaseSource {
   /** The monitors of the current session, for monitoring further tables. Null while there is no session. */
   get monitors(): OvsdbMonitors | null {
     return this.answers && this.#row !== null ? this.#server.monitors : null;
+  }
+
+  /**
+   * Runs a transaction on the server's database. Resolves to null if there is no session.
+   * @throws LabError 'source/silent' | 'source/unreadable'
+   */
+  async transact(operations: readonly Json[]): Promise<Json> {
+    return (await this.monitors?.transact(this.options.database.name, operations, firstResponseTimeoutMs)) ?? null;
   }
 
   /** Sets the interval between two polls of `cluster/status`. */

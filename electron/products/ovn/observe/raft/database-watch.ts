@@ -11,6 +11,7 @@ import { NodeSources, type WatchedNode } from '../../../../core/observers/node-s
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { DatabaseSource, type SourceChange } from './database-source.ts';
+import { ClusterOrigins } from './origins.ts';
 import { predictBrokenRaftLinks, predictFullLeaderDisk } from './predictions.ts';
 import { diagnoseRaftImpairment, adviseCompaction } from './impairment.ts';
 import { LeaderView, type FollowerProblem } from './leader-view.ts';
@@ -53,6 +54,7 @@ export class RaftDatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
   readonly #leaderlessTimer = new LeaderlessTimer();
   readonly #leaderView = new LeaderView();
+  readonly #origins: ClusterOrigins;
   /** The server that describes itself as the leader, can write and is not cut off. */
   #leader: DatabaseSource | null = null;
   #electingSince: Millis | null = null;
@@ -71,6 +73,10 @@ export class RaftDatabaseWatch {
     },
   ) {
     const { sockets, now } = options;
+    this.#origins = new ClusterOrigins(database.id, () => {
+      this.invalidateView();
+      options.onChange();
+    });
     this.#sources = new NodeSources((node) => {
       const source: DatabaseSource = new DatabaseSource({
         sockets: sockets(node.id),
@@ -101,11 +107,12 @@ export class RaftDatabaseWatch {
   }
 
   /**
-   * Whether every problem that the leader reports is confirmed, and no server's files are still being read to find a
-   * cause.
+   * Whether every problem that the leader reports is confirmed, and no server's files or rows are still being read to
+   * find a cause.
    */
   get isDiagnosisComplete(): boolean {
-    return !this.#leaderView.hasUnconfirmedProblem && this.sources.every(({ files }) => !files.isReading);
+    const isReading = this.#origins.isReading || this.sources.some(({ files }) => files.isReading);
+    return !this.#leaderView.hasUnconfirmedProblem && !isReading;
   }
 
   /**
@@ -285,7 +292,9 @@ export class RaftDatabaseWatch {
       ...(this.#leaderlessTimer.since === null ? {} : { leaderlessSince: this.#leaderlessTimer.since }),
     };
     const leaderWithFullDisk = this.#findLeaderWithFullDisk();
-    const viewWithLinkPredictions = predictBrokenRaftLinks(markForeignReplicas(view, listForeignNodes(view)));
+    const viewWithLinkPredictions = predictBrokenRaftLinks(
+      this.#origins.markEmptyStarts(markForeignReplicas(view, listForeignNodes(view)), this.sources),
+    );
     return leaderWithFullDisk === null
       ? viewWithLinkPredictions
       : predictFullLeaderDisk(viewWithLinkPredictions, leaderWithFullDisk);
