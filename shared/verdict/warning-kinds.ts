@@ -37,6 +37,9 @@ export const isUnusableReplica = hasCode(
   'replica/stale-membership',
 );
 
+/** Whether a warning says that its node was removed from the cluster, or from a part of it. */
+export const isAboutRemovedNode = hasCode('node/removed', 'replica/kicked', 'replica/leftover');
+
 /** Whether a warning reports unfinished work on a server, e.g. a recovery that waits at its target. */
 export const isWorkInProgress = hasCode('replica/restoring');
 

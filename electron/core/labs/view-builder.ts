@@ -9,6 +9,7 @@ import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
 import { withClientViews } from './client-views.ts';
 import { FormerMembers } from './former-members.ts';
+import { withoutHarmfulErasure } from './harmful-erasure.ts';
 import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
 import { InterruptionMask } from './interruption-mask.ts';
@@ -188,7 +189,8 @@ export class LabViewBuilder {
 
   /**
    * Applies the post-processing that all recipes share. It adds the general warnings that the product has not given,
-   * stops offering repairs that have failed, and hides the effects of a snapshot or an interruption.
+   * stops offering repairs that could erase the newest data or have failed, and hides the effects of a snapshot or an
+   * interruption.
    */
   #postProcess(productView: LabView, observers: LabObservers | null): LabView {
     const view = this.resources.recipe?.info.canResize === true ? withReplacementAdvice(productView) : productView;
@@ -199,7 +201,7 @@ export class LabViewBuilder {
       view.at,
       (hasPersisted) => {
         const checkedView = withStaleMembershipWarnings(withInconsistencyWarnings(view, hasPersisted), actions);
-        return withMissingWarnings(checkedView, actions, hasPersisted);
+        return withMissingWarnings(withoutHarmfulErasure(checkedView, actions), actions, hasPersisted);
       },
       {
         hasAllData: isProductSettled,

@@ -14,6 +14,7 @@ import { buildOvnNodeKind, type OvnNodeAddresses, type OvnLab } from '../info.ts
 import { exampleNetworkSteps } from '../workloads/example.ts';
 import { planHealthAndPacketSteps } from '../packet.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { commandsStep, nodeCommand, runConcurrently } from '../../../core/recipes/commands.ts';
 import {
   buildAddMemberCommand,
@@ -21,7 +22,6 @@ import {
   buildJoinCommand,
   buildMicroovnSwitchCommand,
   buildRevokeTokenCommand,
-  microovnCommonFolder,
   buildMicroovnKickCommands,
 } from './commands.ts';
 import { explainMicroovnError } from './explain.ts';
@@ -62,7 +62,10 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   if (!form) return infrastructureSteps;
   const members = listMicroovnMembers(lab);
   const isNewCluster = members.size === 0;
-  const seedNode = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
+  // Old tokens are deleted in the seed node's own replica, which a spare does not have.
+  const isVoter = (node: string) => lab.view?.members.some(({ name, role }) => name === node && role === 'voter');
+  const memberNodes = labNodes.filter(({ node }) => members.has(node));
+  const seedNode = memberNodes.find(({ node }) => isVoter(node)) ?? memberNodes[0] ?? labNodes[0];
   if (seedNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joiningNodes = labNodes.filter(({ node }) => node !== seedNode.node && !members.has(node));
   // The first three members get the service `central` (OVN's databases) and the votes. They join in a first wave, and
@@ -90,19 +93,25 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
 
 /**
  * Plans the reset of a node that was removed by force, before it joins again. Such a node still has its old state, and
- * its servers still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the node,
- * which moves its data to a backup folder. The step is only planned if there are servers to kick: they prove that the
- * node's data belongs to this cluster.
+ * its servers may still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the
+ * node, which moves its data to a backup folder. The step is only planned if the node's data belongs to this cluster:
+ * it has servers to kick, or one with the cluster's id.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
-  const kickCommands = view === null ? [] : buildMicroovnKickCommands(view, node, /* leavesByItself */ false);
-  if (kickCommands.length === 0) return [];
-  // Only a node that still has its cluster certificate has state to reset.
+  if (view === null) return [];
+  const kickCommands = buildMicroovnKickCommands(view, node, /* leavesByItself */ false);
+  const hasServerOfCluster = view.databases.some((database) => {
+    const replica = findReplica(database, node);
+    return replica?.clusterId != null && replica.foreign !== true;
+  });
+  if (kickCommands.length === 0 && !hasServerOfCluster) return [];
+  // The daemon responds before it resets the node, and passes `waitready` meanwhile. In older images, its first reset
+  // fails if it has to kill ovn-controller.
   const resetCommand = nodeCommand(
     node,
     'sh',
     '-c',
-    `[ ! -e ${microovnCommonFolder}/state/cluster.crt ] || microovn cluster remove ${node} --force`,
+    `until microovn cluster list 2>&1 | grep -q 'not yet initialized'; do microovn cluster remove ${node} --force; sleep 1; done`,
   );
   const title = `Reset ${node}, which was removed from the cluster`;
   return [
