@@ -113,3 +113,18 @@ describe('the stopped Sentinels of valkey', () => {
       });
   });
 });
+
+describe('an etcd whose configuration still has force-new-cluster', () => {
+  const lab = setUpFolderLab('etcd', 'forced');
+
+  it('is not started beside the others', async () => {
+    expect((await quorate('deploy', 'etcd', '--name', lab.name)).exitCode).toBe(0);
+    await lab.on('node-1', "systemctl stop etcd && echo 'force-new-cluster: true' >>/etc/etcd.yaml");
+    await lab.write('node-2', 'kept');
+    const refusal = { exitCode: 2, stderr: expect.stringContaining('On its own, it would form a second cluster') };
+    expect(await quorate('do', lab.name, 'start-services', 'node-1')).toMatchObject(refusal);
+    await lab.do('kill', 'node-1');
+    expect(await quorate('start', lab.name, 'node-1')).toMatchObject(refusal);
+    expect(JSON.parse((await quorate('inspect', lab.name, '--json')).stdout).repairs).toEqual([]);
+  });
+});

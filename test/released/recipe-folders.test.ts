@@ -42,7 +42,7 @@ const withoutPrograms = (one: RecipeFile) => ({
   data: null,
   needs: [],
   services: one.services.map((service) => ({ ...service, run: '' })),
-  databases: one.databases.map((database) => ({ ...database, status: '' })),
+  databases: one.databases.map((database) => ({ ...database, status: '', stored: database.stored?.files })),
 });
 
 describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
@@ -50,6 +50,11 @@ describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
     const { file, today } = filesOf(recipe);
     expect(withoutPrograms(file)).toEqual(withoutPrograms(today));
     expect(file.data).toMatchObject({ ...today.data, programs: expect.any(Map) as unknown });
+  });
+
+  it('can read the members of a stopped server, although its image lacks the programs for that', () => {
+    const scripts = filesOf(recipe).file.databases.flatMap(({ stored }) => stored?.status ?? []);
+    expect(scripts).toEqual([expect.stringMatching(recipe === 'patroni' ? /"\$new\/bbolt\.pl"/ : /^awk /)]);
   });
 
   it('keeps the privileges that it was deployed with', () => {

@@ -49,3 +49,9 @@ it('advises removing the old voters that the running cluster still lists as memb
     { do: 'remove-member', node: 'node-3', force: true },
   ]);
 });
+
+it('does not let the old voters be replaced as if they had been removed', () => {
+  const advice = advise('lab', 'Replace it', { do: 'replace-member', node: 'node-2' });
+  const warnings: Warning[] = [{ code: 'node/not-a-member', message: 'No member.', node: 'node-2', ...advice }];
+  expect(listRepairs(check({ warnings }), [])).toEqual([]);
+});

@@ -4,7 +4,7 @@ import { hasElections } from '../../../shared/model/replication.ts';
 import { toReference, type Warning } from '../../../shared/model/warning.ts';
 import { omitKeys } from '../../../shared/omit-keys.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { advise, quoteRemedy, type Advice } from '../../../shared/verdict/remedy.ts';
+import { advise, isNodeRemoval, quoteRemedy, type Advice } from '../../../shared/verdict/remedy.ts';
 import {
   canFormSecondCluster,
   describeStaleServers,
@@ -16,7 +16,7 @@ import { isServerDownWarning, isUnusableReplica } from '../../../shared/verdict/
 
 /**
  * Adds a warning for each node whose servers no longer belong to the lab's cluster, and removes the advice to start
- * them from the other warnings.
+ * or erase them from the other warnings.
  */
 export function withStaleMembershipWarnings(view: LabView, actions: readonly ActionInfo[]): LabView {
   const staleServers = listStaleServers(view);
@@ -44,7 +44,12 @@ export function withStaleMembershipWarnings(view: LabView, actions: readonly Act
       (remedy) => listStaleServersStartedBy(staleServers, remedy, actions).length > 0,
     );
     const isSymptom = isServerDownWarning(warning) || warning.code.startsWith('daemon/');
-    if (cause !== undefined && (isSymptom || startsStaleServer))
+    // A node that the running cluster does not list looks removed, but may have the only copy of the older cluster.
+    const erasesOwnCluster = (warning.remedies ?? []).some(
+      (remedy) =>
+        isNodeRemoval(remedy) && staleServers.some((one) => one.node === remedy.node && canFormSecondCluster(one)),
+    );
+    if (cause !== undefined && (isSymptom || startsStaleServer || erasesOwnCluster))
       return { ...omitKeys(warning, 'fix', 'remedies'), followsFrom: toReference(cause) };
     return startsStaleServer ? omitKeys(warning, 'fix', 'remedies') : warning;
   });

@@ -20,6 +20,8 @@ export interface StoredMembershipRequest {
   readonly replica: Replica;
   /** Whether the replica's node runs, so that commands can read its files in place. */
   readonly isNodeRunning: boolean;
+  /** Reads a binary file of the replica's node. Returns null if there is no such file. */
+  readonly readBytes: (path: string) => Promise<Uint8Array | null>;
   /**
    * Runs a command that only needs the programs of the lab's image: in any running node, or else in a temporary
    * container. Returns null if neither is possible.
@@ -81,7 +83,8 @@ export async function readStoredMembership(
     const options = { timeoutMs: readTimeoutMs, signal, ...resolveCommandInput(command) };
     return (await engine.execInImage?.(container.id, resolveArguments(command.words, new Map()), options)) ?? null;
   };
-  const request = { databaseId, replica, isNodeRunning: container.state === 'running', runAnywhere };
+  const readBytes = (path: string) => engine.copyFrom(container.id, path);
+  const request = { databaseId, replica, isNodeRunning: container.state === 'running', readBytes, runAnywhere };
   // The engine's reads of files take no signal.
   const timeout = new Promise<undefined>((resolve) => signal.addEventListener('abort', () => resolve(undefined)));
   const stored = await Promise.race([tryRead(read(operator, request)), timeout]);

@@ -41,7 +41,7 @@ databases:
     words: { id: Member ID }
     forecast: { timeoutName: election timeout, handsOverOnStop: true, afterWipe: replace }
     status: exec etcd-status
-    stored: { folder: /var/lib/etcd/member/snap, status: stored-members "$file/db" }
+    stored: { files: [/etc/etcd.yaml, /var/lib/etcd/member/snap/db], status: stored-members "$file" }
 
 prepare:
   - title: Configure etcd

@@ -86,10 +86,10 @@ databases:
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: exec valkey-status sentinel
     stored:
-      folder: /etc/valkey
+      files: [/etc/valkey/sentinel.conf]
       status: |
         awk '$1 == "sentinel" && $3 == "lab" { value[$2] = $4 }
-          END { printf "{\"role\":\"stopped\",\"leader\":\"%s\",\"term\":%d}\n", value["monitor"], value["config-epoch"] }' "$file/sentinel.conf"
+          END { printf "{\"role\":\"stopped\",\"leader\":\"%s\",\"term\":%d}\n", value["monitor"], value["config-epoch"] }' "$file/etc/valkey/sentinel.conf"
 
 prepare:
   - title: Configure Valkey and Sentinel

@@ -2,7 +2,7 @@ import { raftRoleNames, type FaultReactions, type ProductRoleNames } from '../..
 import { nameShape, nodePathShape, portShape, userKey } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
-import { mapShape, transformShape, scalarOrCollectionShape } from '../../../lib/files/shape/shape.ts';
+import { listShape, mapShape, transformShape, scalarOrCollectionShape } from '../../../lib/files/shape/shape.ts';
 import { strictLineShape, enumShape, scriptShape, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
 
 // A `section` is a YAML map with fixed keys, each declared as `required(shape, help)` or
@@ -68,10 +68,13 @@ const failoverManagerShape = section('`promotedBy`', {
 });
 
 const storedShape = section('`stored`', {
-  folder: required(nodePathShape, 'The folder in which the server stores the members of its cluster.'),
+  files: required(
+    listShape(nodePathShape, 'a list of paths', { min: 1, max: 8 }),
+    'The files that decide in which cluster the server starts.',
+  ),
   status: required(
     scriptShape,
-    'Prints a status line with the role `stopped`, and with the `members` and, if it is stored, the `cluster` that the files in the folder `$file` name. A `leaderless` monitor prints the `leader` that it takes for the primary, and the `term` of that choice, instead. For a stopped node, it runs on a copy of these files, outside that node.',
+    'Prints a status line with the role `stopped`, and with the `members` and, if it is stored, the `cluster` in which the server would start. A `leaderless` monitor prints the `leader` that it takes for the primary, and the `term` of that choice, instead. The files that exist are at their full paths below the folder `$file`, since those of a stopped node are copies.',
   ),
 });
 

@@ -153,7 +153,7 @@ export interface FileDatabase {
    */
   readonly onDisk: readonly (readonly [string, string])[] | null;
   /** Only for `majority`: where a server stores the members of its cluster, and the script that prints them. */
-  readonly stored: { readonly folder: string; readonly status: BashScript } | null;
+  readonly stored: { readonly files: readonly string[]; readonly status: BashScript } | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
   readonly empty: BashScript | null;
   /**

@@ -2,8 +2,8 @@ import { gzipSync } from 'node:zlib';
 import { packTar } from '../../../lib/tar.ts';
 import { nodeCommand } from '../../recipes/commands.ts';
 import { scriptWithFolderCommand } from '../../recipes/script-with-folder.ts';
-import type { StoredMembershipReader } from '../../recipes/stored-membership.ts';
-import type { NodeCommand, Operator } from '../../steps/step.ts';
+import type { StoredMembershipReader, StoredMembershipRequest } from '../../recipes/stored-membership.ts';
+import type { NodeCommand } from '../../steps/step.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import { parseStatusLine } from '../observe/status-line.ts';
 import { buildScriptArgv } from '../run-script.ts';
@@ -15,14 +15,13 @@ import { memberMarkerFile } from './nodes.ts';
  */
 export const createFolderMembershipReader =
   ({ databases }: RecipeFile): StoredMembershipReader =>
-  async (operator, { databaseId, replica: { node, answers }, isNodeRunning, runAnywhere }) => {
+  async (operator, { databaseId, replica: { node, answers }, isNodeRunning, readBytes, runAnywhere }) => {
     if (answers) return 'unreadable';
     const { stored = null, leaderless = false } = databases.find(({ id }) => id === databaseId) ?? {};
     if (stored === null) return (await operator.readFile(node, memberMarkerFile)) === null ? 'none' : 'unreadable';
-    if ((await operator.listFolder(node, stored.folder)) === null) return 'none';
     const result = isNodeRunning
       ? await operator.attempt(buildInPlaceCommand(stored, node))
-      : await runAnywhere(await buildCommandWithCopy(operator, stored, node));
+      : await runAnywhere(await buildCommandWithCopy(readBytes, stored, node));
     const line = result?.exitCode === 0 ? parseStatusLine(result.stdout) : null;
     if (line === null || !('status' in line)) return 'unreadable';
     const { cluster = null, members = [], leader, term = 0 } = line.status;
@@ -38,18 +37,23 @@ export const createFolderMembershipReader =
 
 type StoredKey = NonNullable<FileDatabase['stored']>;
 
-const buildInPlaceCommand = ({ folder, status }: StoredKey, node: string): NodeCommand => ({
+const buildInPlaceCommand = ({ status }: StoredKey, node: string): NodeCommand => ({
   ...nodeCommand(node, ...buildScriptArgv(status, /* user */ null, /* timeoutMs, only for a user */ 0)),
-  environment: { file: folder },
+  environment: { file: '/' },
 });
 
 /** Builds a command that brings a copy of a stopped node's files along. */
 async function buildCommandWithCopy(
-  operator: Operator,
-  { folder, status: script }: StoredKey,
+  readBytes: StoredMembershipRequest['readBytes'],
+  { files, status: script }: StoredKey,
   node: string,
 ): Promise<NodeCommand> {
-  const files = [...((await operator.readFolder(node, folder)) ?? [])];
-  const archive = await packTar(files.map(([path, content]) => ({ path, content, mode: 0o600 })));
+  const contents = await Promise.all(files.map(readBytes));
+  const archive = await packTar(
+    files.flatMap((path, index) => {
+      const content = contents[index];
+      return content == null ? [] : [{ path: path.slice(1), content, mode: 0o600 }];
+    }),
+  );
   return scriptWithFolderCommand(node, { script }, `files-of-${node}.tar.gz`, gzipSync(archive, { level: 1 }));
 }

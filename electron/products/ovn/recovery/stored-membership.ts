@@ -14,9 +14,9 @@ const recordSchema = v.object({ index: v.optional(v.number()), servers: serversS
 /** Creates the reader of what a clustered ovsdb-server has stored about its cluster. */
 export const createOvsdbMembershipReader =
   (getFilePath: (databaseId: string) => string): StoredMembershipReader =>
-  async (operator, { databaseId, replica: { node } }) => {
-    const text = await operator.readFile(node, getFilePath(databaseId));
-    return text === null ? 'none' : parseOvsdbMembership(Buffer.from(text), node);
+  async (_operator, { databaseId, replica: { node }, readBytes }) => {
+    const bytes = await readBytes(getFilePath(databaseId));
+    return bytes === null ? 'none' : parseOvsdbMembership(Buffer.from(bytes), node);
   };
 
 /**
