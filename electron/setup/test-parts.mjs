@@ -61,6 +61,12 @@ export const buildRecipeCasesPart = (recipes) => ({
 });
 
 /**
+ * The products' own recoveries and switchovers, with the safe repairs after each command.
+ * @type {Part}
+ */
+const procedures = { ...buildRecipeCasesPart(recipeNames), name: 'procedures', files: 'endurance/procedures-*' };
+
+/**
  * Wine, a reboot, a user who is not root on the newest Node, rootless Docker, and Debian 13 in QEMU.
  * @type {Part}
  */
@@ -90,6 +96,7 @@ export const longParts = [
     files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab engine/snapshot-staging',
     packages: `${podman} ${keyring} ${qemu}`,
   },
+  procedures,
   platforms,
   { name: 'learning', files: 'endurance/walkthroughs endurance/challenges-*' },
 ];
@@ -168,6 +175,7 @@ export const parts = [
   { name: 'recipe-examples', files: 'endurance/recipe-test-examples', images: 'node net' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd patroni valkey net' },
   { ...buildRecipeCasesPart(recipeNames), name: 'evidence', files: 'endurance/evidence' },
+  procedures,
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',
