@@ -70,9 +70,12 @@ export async function expectOneClusterWithAllWrites(lab: ProcedureLab, situation
   // A server without a quorum serves no reads, so this waits for the elections that can take place.
   await Promise.all(nodes.map((node) => readUntil(lab, node, () => true)));
   const written = await lab.write(nodes);
-  for (const node of written.keys()) {
-    const rows = await readUntil(lab, node, (served) => listMissingRows(lab, served).length === 0);
-    if (rows === null) expect.fail(`${situation}, ${node} accepts a write, but serves no reads.`);
+  const hasAll = (rows: readonly string[]) => listMissingRows(lab, rows).length === 0;
+  const served = await Promise.all(
+    [...written.keys()].map(async (node) => ({ node, rows: await readUntil(lab, node, hasAll) })),
+  );
+  for (const { node, rows } of served) {
+    if (rows === null) continue;
     const strangers = [...written].flatMap(([other, row]) => (other === node || rows.includes(row) ? [] : [other]));
     expectSafety('second-primary', () =>
       expect(strangers, `${situation}, these nodes accept writes in another cluster than ${node}`).toEqual([]),
@@ -81,6 +84,8 @@ export async function expectOneClusterWithAllWrites(lab: ProcedureLab, situation
       expect(listMissingRows(lab, rows), `${situation}, ${node} accepts writes, but lacks these`).toEqual([]),
     );
   }
+  const silent = served.flatMap(({ node, rows }) => (rows === null ? [node] : []));
+  expect(silent, `${situation}, these nodes accept a write, but serve no reads`).toEqual([]);
   if (written.size > 0) return;
   const held = [...(await lab.findHeldRows()).values()].flat();
   expectSafety('lost-write', () => expect(listMissingRows(lab, held), `${situation}, no node has these`).toEqual([]));
@@ -89,7 +94,7 @@ export async function expectOneClusterWithAllWrites(lab: ProcedureLab, situation
 const listMissingRows = (lab: ProcedureLab, rows: readonly string[]): readonly string[] =>
   lab.acknowledged.filter((row) => !rows.includes(row));
 
-/** Reads a node until its rows are as expected, or the time is over. Returns its last response, or null. */
+/** Reads a node until its rows are as expected, or the time is over. Returns its last response, if there was any. */
 async function readUntil(
   lab: ProcedureLab,
   node: string,
@@ -98,7 +103,7 @@ async function readUntil(
   const deadlineAt = Date.now() + settleTimeoutMs;
   let rows: readonly string[] | null = null;
   const poll = async () => {
-    rows = await lab.read(node);
+    rows = (await lab.read(node)) ?? rows;
     return (rows !== null && isExpected(rows)) || Date.now() > deadlineAt ? true : null;
   };
   await until(poll, () => rows, Infinity);
