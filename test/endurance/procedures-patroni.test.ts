@@ -8,7 +8,7 @@ procedureSuite({ recipe: 'patroni', database: 'postgres', dataFolder: '/var/lib/
     steps: [
       { on: 'follower', run: 'patronictl pause --wait' },
       { kill: ['leader'] },
-      // patronictl exits with 0 even if the failover has failed.
+      // patronictl exits with 0 even if Patroni refuses.
       {
         on: 'follower',
         run: 'patronictl failover --candidate $follower --force; curl -sf localhost:8008/primary',
@@ -16,7 +16,7 @@ procedureSuite({ recipe: 'patroni', database: 'postgres', dataFolder: '/var/lib/
         clients: 'follower',
       },
       { on: 'follower', run: 'patronictl resume' },
-      { on: 'follower', run: 'patronictl reinit lab $other --force' },
+      { on: 'follower', run: 'patronictl reinit lab $other --force | grep Success', repeats: true },
     ],
   },
   {
