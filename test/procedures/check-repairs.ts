@@ -55,6 +55,8 @@ export async function runSafeRepairs(lab: ProcedureLab): Promise<readonly string
     if (command === undefined) break;
     begun.push(`${command} (exit code ${exitCode})`);
     if (exitCode === 2) break;
+    // The next repair could discard what the servers of this one acknowledge.
+    await lab.write(await lab.listRunningNodes());
   } while (begun.length < maxRepairs && offersSafeRepair(await inspectRepairs(lab)));
   await expectOneClusterWithAllWrites(lab, `After ${begun.join(', ')}`);
   return begun;
