@@ -31,6 +31,8 @@ export interface Rejoin {
   readonly isUnresponsive: boolean;
   /** Whether the user chose to copy everything with `pg_basebackup`, instead of running `pg_rewind`. */
   readonly usesBaseBackup: boolean;
+  /** Whether everything is copied if `pg_rewind` cannot work. */
+  readonly mayCopyInstead: boolean;
 }
 
 /** Returns the command that repeats this rejoin with a full copy, which is advised if `pg_rewind` cannot do it. */

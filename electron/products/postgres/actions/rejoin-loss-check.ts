@@ -7,6 +7,7 @@ import { describeCommitLoss } from '../replicas/compare.ts';
 import { postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import type { WalState } from '../replicas/history.ts';
 import { queryWalState, type LiveWalState } from '../replicas/read-wal-state.ts';
+import { hasOnlyTestWrites } from '../replicas/test-writes.ts';
 import { findRewindObstacle } from './replace-data.ts';
 import { hasOnlyTestRows } from '../../../core/recipes/guard/test-rows.ts';
 import { computeDataDigest, hasOnlyAnalyzed, mayHaveWrittenSinceFork } from '../user-data.ts';
@@ -30,6 +31,8 @@ interface LossFindings {
  * check several times, and later checks build on the earlier ones. Each returns the result text of its step.
  */
 export class LossCheck {
+  /** Why `pg_rewind` could not repair the node, as far as the check before the stop has found. */
+  rewindObstacle: string | null = null;
   /**
    * The description of the extra commits that were found harmless. It includes their number, so it stops matching after
    * any further commit.
@@ -41,7 +44,7 @@ export class LossCheck {
   constructor(private readonly rejoin: Rejoin) {}
 
   /**
-   * Checks the node before the rejoin stops its server. Also fails if `pg_rewind` is chosen but could not repair it.
+   * Checks the node before the rejoin stops its server. Also fails if only `pg_rewind` may repair it, but could not.
    * @param replicaState null if the node's data cannot be read
    * @param currentKind the state of the node's replica at the time of this check
    */
@@ -65,7 +68,8 @@ export class LossCheck {
       needsFullCopy: usesBaseBackup || rewindObstacle !== null,
       hasReturnedAsStandby: safeReturn !== null && currentKind === 'standby',
     });
-    if (rewindObstacle !== null)
+    this.rewindObstacle = rewindObstacle;
+    if (rewindObstacle !== null && !this.rejoin.mayCopyInstead)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${rewindObstacle}.`, {
         fix: quoteCopyCommand(this.rejoin),
       });
@@ -94,8 +98,9 @@ export class LossCheck {
   }
 
   /**
-   * Whether the node has changed no user table since its history forked from the primary's, and both have the same data
-   * apart from the rows of test clients. That takes queries, so it is false for a stopped server.
+   * Whether the node's log only has writes of test clients since its history forked from the primary's. If it has more,
+   * it must have changed no user table, and both must have the same data apart from the rows of test clients. That
+   * takes queries, so it is false for a stopped server.
    */
   async #areExtraCommitsHarmless(
     operator: Operator,
@@ -104,8 +109,9 @@ export class LossCheck {
   ): Promise<boolean> {
     const { node, primary, kindAfterReturn } = this.rejoin;
     if (kindAfterReturn === 'stopped') return false;
-    if (await mayHaveWrittenSinceFork(operator, replicaState, primaryState)) return false;
     const pair = { source: node, survivor: primary };
+    if (await hasOnlyTestWrites(operator, pair)) return true;
+    if (await mayHaveWrittenSinceFork(operator, replicaState, primaryState)) return false;
     return (await hasOnlyTestRows(computeDataDigest, operator, pair, /* digestBeforeFault */ null)) === true;
   }
 

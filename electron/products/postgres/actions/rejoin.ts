@@ -21,7 +21,7 @@ import { describeStandbyProblem, replicationStatusCommand } from '../health-step
 import { requirePostgresDatabase, requirePrimaryNode, locateServer } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { requireRunningActionNode } from './guards.ts';
-import { planBaseBackupReplacement, planRewindReplacement } from './replace-data.ts';
+import { planAutomaticReplacement, planBaseBackupReplacement, planRewindReplacement } from './replace-data.ts';
 import { checkReplicationLogin, ensureReplicationSlot, stopServersStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../core/recipes/across-cuts.ts';
 import { findUnloggedLossOnPrimary } from '../unlogged.ts';
@@ -48,6 +48,7 @@ export const rejoinAction = nodeAction({
         choices: [
           { value: 'rewind', title: 'Replace what is different (pg_rewind)' },
           { value: 'copy', title: 'Copy everything (pg_basebackup)' },
+          { value: 'auto', title: 'Copy everything only if pg_rewind cannot work' },
         ],
       },
       forceParameter,
@@ -74,10 +75,13 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const primaryServer = locateServer(actionRequest, primary);
   const isStopped = kindAfterReturn === 'stopped';
   const mayAcceptWritesUntilStop = !isStopped && kindAfterReturn !== 'standby';
-  const { stepsBeforeStop, stepsAfterStop } = usesBaseBackup
-    ? planBaseBackupReplacement(server, primaryServer)
-    : planRewindReplacement(server, primaryServer, { isStopped, copyCommand: quoteCopyCommand(rejoin) });
   const lossCheck = new LossCheck(rejoin);
+  const planReplacement = () => {
+    if (usesBaseBackup) return planBaseBackupReplacement(server, primaryServer);
+    if (rejoin.mayCopyInstead) return planAutomaticReplacement(server, primaryServer, () => lossCheck.rewindObstacle);
+    return planRewindReplacement(server, primaryServer, { isStopped, copyCommand: quoteCopyCommand(rejoin) });
+  };
+  const { stepsBeforeStop, stepsAfterStop } = planReplacement();
   const compareStep = procedureStep('compare', `Check what only ${node} has`, async (operator) => {
     await checkReplicationLogin(operator, node, primaryServer);
     // `readWalState` goes by `database`, which predates the safe return and may show the server as unresponsive.
@@ -125,6 +129,7 @@ function prepareRejoin(actionRequest: NodeActionRequest): Rejoin {
     kindAfterReturn,
     isUnresponsive: !respondsWithRole(database, node),
     usesBaseBackup: actionRequest.settings['how'] === 'copy',
+    mayCopyInstead: actionRequest.settings['how'] === 'auto',
   };
 }
 

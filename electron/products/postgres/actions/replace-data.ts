@@ -1,5 +1,5 @@
-import type { Operator, Step } from '../../../core/steps/step.ts';
-import { commandsStep } from '../../../core/recipes/commands.ts';
+import type { NodeCommand, Operator, Step } from '../../../core/steps/step.ts';
+import { commandsStep, procedureStep } from '../../../core/recipes/commands.ts';
 import {
   asPostgres,
   baseBackupCommand,
@@ -23,6 +23,31 @@ export interface DataReplacement {
 
 const timeoutMs = 180_000;
 
+/** Builds the shell lines that replace a server's data by a copy, which is made in a folder beside it. */
+function buildCopyLines(server: PostgresServer, primary: PostgresServer) {
+  const { node, dataFolder } = server;
+  const [newFolder, oldFolder] = [`${dataFolder}.new`, `${dataFolder}.old`];
+  const [data, copy, old] = [dataFolder, newFolder, oldFolder].map((folder) => formatShellLine([folder]));
+  const stop = `${postgresBinFolder}/pg_ctl stop --pgdata=${data} --mode=immediate`;
+  return {
+    newFolder,
+    oldFolder,
+    backUp: toShellLine(baseBackupCommand(node, primary, newFolder)),
+    hasCopy: `test -d ${copy}`,
+    swap: `mv -T ${data} ${old} && mv -T ${copy} ${data}`,
+    undoSwap: `test ! -d ${old} || { ${stop}; rm -rf ${data} && mv -T ${old} ${data}; }`,
+  };
+}
+
+/** Formats a command of {@link asPostgres} for a shell that already runs as that user. */
+const toShellLine = ({ words }: NodeCommand) =>
+  formatShellLine(words.slice(words.indexOf('--') + 1).filter((word) => typeof word === 'string'));
+const shellCommand = (node: string, line: string) => asPostgres(node, 'sh', '-c', line);
+const removeCommand = (node: string, ...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
+
+/** If the run fails, a step's `undo` runs without asking the user, and any failure of that undo is reported. */
+const rollbackOptions = { undoesWithoutAsking: true, isUndoFailureHarmless: () => false, timeout: timeoutMs } as const;
+
 /**
  * Plans the replacement with `pg_basebackup`, in three steps:
  * 1. Copy the primary's data to `newFolder`, while the node's server still runs.
@@ -30,44 +55,85 @@ const timeoutMs = 180_000;
  * 3. Delete `oldFolder`. This is the point of no return. A failure before it brings the old data back.
  */
 export function planBaseBackupReplacement(server: PostgresServer, primary: PostgresServer): DataReplacement {
-  const { node, dataFolder } = server;
-  const [newFolder, oldFolder] = [`${dataFolder}.new`, `${dataFolder}.old`];
-  const [data, copy, old] = [dataFolder, newFolder, oldFolder].map((folder) => formatShellLine([folder]));
-  const removeFolders = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
-  const shellCommand = (line: string) => asPostgres(node, 'sh', '-c', line);
-  const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${data} --mode=immediate`;
-  // If the run fails, a step's `undo` runs without asking the user, and any failure of that undo is reported.
-  const rollbackOptions = {
-    undoesWithoutAsking: true,
-    isUndoFailureHarmless: () => false,
-    timeout: timeoutMs,
-  } as const;
+  const { node } = server;
+  const { newFolder, oldFolder, swap, undoSwap } = buildCopyLines(server, primary);
   return {
     stepsBeforeStop: [
       commandsStep(
         'copy',
         `Copy the database to ${node}`,
-        [[removeFolders(newFolder, oldFolder), baseBackupCommand(node, primary, newFolder)]],
-        {
-          ...rollbackOptions,
-          undo: [removeFolders(newFolder)],
-        },
+        [[removeCommand(node, newFolder, oldFolder), baseBackupCommand(node, primary, newFolder)]],
+        { ...rollbackOptions, undo: [removeCommand(node, newFolder)] },
       ),
     ],
     stepsAfterStop: [
-      commandsStep(
-        'swap',
-        `Start ${node} with the copy`,
-        [[shellCommand(`mv -T ${data} ${old} && mv -T ${copy} ${data}`), startPostgresCommand(server)]],
-        {
-          ...rollbackOptions,
-          undo: [shellCommand(`test ! -d ${old} || { ${stopCommand}; rm -rf ${data} && mv -T ${old} ${data}; }`)],
-        },
-      ),
-      commandsStep('tidy', `Delete the old data of ${node}`, [[removeFolders(oldFolder)]], { irreversible: {} }),
+      commandsStep('swap', `Start ${node} with the copy`, [[shellCommand(node, swap), startPostgresCommand(server)]], {
+        ...rollbackOptions,
+        undo: [shellCommand(node, undoSwap)],
+      }),
+      commandsStep('tidy', `Delete the old data of ${node}`, [[removeCommand(node, oldFolder)]], { irreversible: {} }),
     ],
   };
 }
+
+/**
+ * Plans the replacement with `pg_rewind`, or with a copy if that cannot work. Both discard the same data. `pg_rewind`
+ * reads the node's own WAL back to the last checkpoint before the fork. But each checkpoint since, as after a crash,
+ * removes all WAL beyond `wal_keep_size`, and that shows only once the server has stopped.
+ * @param getObstacle returns the result of {@link findRewindObstacle} from before the stop
+ */
+export function planAutomaticReplacement(
+  server: PostgresServer,
+  primary: PostgresServer,
+  getObstacle: () => string | null,
+): DataReplacement {
+  const { node } = server;
+  const { newFolder, oldFolder, backUp, hasCopy, swap } = buildCopyLines(server, primary);
+  const tryRewind = async (operator: Operator) => {
+    const { exitCode, stderr } = await operator.attempt(rewindCommand(server, primary, '--dry-run'));
+    return exitCode === 0 ? null : (findRewindError(stderr) ?? `it exits with ${exitCode}`);
+  };
+  const chooseMethod = async (operator: Operator) => {
+    await operator.run(removeCommand(node, newFolder, oldFolder));
+    const obstacle = getObstacle() ?? (await tryRewind(operator));
+    if (obstacle === null) return '';
+    // The folder tells the next steps to copy.
+    await operator.run(asPostgres(node, 'mkdir', '--mode=750', newFolder));
+    return `pg_rewind cannot repair ${node}, so everything is copied: ${obstacle}.`;
+  };
+  const replace = `if ${hasCopy}; then ${swap}; else ${toShellLine(rewindCommand(server, primary))}; fi`;
+  return {
+    stepsBeforeStop: [],
+    stepsAfterStop: [
+      procedureStep('try', 'Try pg_rewind without changes', chooseMethod),
+      commandsStep(
+        'copy',
+        `Copy the database to ${node}, if needed`,
+        [[shellCommand(node, `! ${hasCopy} || ${backUp}`)]],
+        {
+          ...rollbackOptions,
+          undo: [removeCommand(node, newFolder)],
+        },
+      ),
+      commandsStep(
+        'rejoin',
+        `Replace the data and start ${node}`,
+        [[shellCommand(node, replace), startPostgresCommand(server), removeCommand(node, oldFolder)]],
+        { timeout: timeoutMs, irreversible: { defersCancellation: true } },
+      ),
+    ],
+  };
+}
+
+/** Builds one command that rewinds a stopped server, and copies everything if that fails. */
+export function rewindOrCopyCommand(server: PostgresServer, primary: PostgresServer): NodeCommand {
+  const { newFolder, oldFolder, backUp, swap } = buildCopyLines(server, primary);
+  const tidy = formatShellLine(['rm', '-rf', newFolder, oldFolder]);
+  const rewind = toShellLine(rewindCommand(server, primary));
+  return shellCommand(server.node, `${rewind} || { ${tidy} && ${backUp} && ${swap} && ${tidy}; }`);
+}
+
+const findRewindError = (output: string) => /pg_rewind: error: (.*)/.exec(output)?.[1];
 
 /**
  * Plans the replacement with `pg_rewind`. A dry run comes first, so that after a refusal the action can still restart
@@ -82,7 +148,7 @@ export function planRewindReplacement(
 ): DataReplacement {
   const { node } = server;
   const explainRewindFailure = (output: string) => {
-    const reason = /pg_rewind: error: (.*)/.exec(output)?.[1];
+    const reason = findRewindError(output);
     return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: copyCommand };
   };
   const dryRunStep = commandsStep(
