@@ -1,5 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { listLabLinks, withNetworkLinks } from '../../shared/links/reach.ts';
+import type { StopSignal } from '../../shared/model/application.ts';
 import type { NamedClient } from '../../shared/model/client-node.ts';
 import type { LabLink } from '../../shared/model/link.ts';
 import type { Millis } from '../../shared/model/observed.ts';
@@ -79,6 +80,8 @@ export interface EngineClients {
     client: FoundNode,
     options: { readonly maxLines: number; readonly cursor?: string },
   ): Promise<readonly ClientLogLine[]>;
+  /** Sends a signal to a client node's application. Succeeds if that has exited. @throws LabError 'engine/*' */
+  signal(client: FoundNode, signal: StopSignal): Promise<void>;
   /** Kills and removes a client node, with its sidecars and the faults of its links. */
   remove(client: FoundNode): Promise<void>;
   /** Formats the equivalent shell command, with the names of the variables but not their values. */
@@ -103,6 +106,7 @@ export function createUnsupportedClients(nodeKind: string): EngineClients {
     start: refuse,
     list: () => Promise.resolve([]),
     readLog: refuse,
+    signal: refuse,
     remove: refuse,
     formatCommand: refuse,
   };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationReport } from '../model/application.ts';
-import { buildApplicationTimeline, listApplicationFindings, withMissedFaults } from './application-text.ts';
+import { buildApplicationTimeline, listApplicationFindings } from './application-text.ts';
 
 const application: ApplicationReport = {
   name: 'app',
@@ -62,11 +62,17 @@ test.each([
   expect(listFindings([], changes)).toEqual([expect.stringMatching(expected)]);
 });
 
-test('a verdict misses the faults that begin after it', () => {
-  const faults = [1000, 70_000].map(
-    (from) => ({ kind: 'node', title: `At ${from}`, nodes: [], from, inPlace: from, to: null }) as const,
+test.each([
+  [false, /^app only resumed at 50\.00 s, after Quorate had ended the fault "Isolate node-1"\. Nothing shows/],
+  [true, /^app printed only to stderr, and resumed at 50\.00 s/],
+])('says that an application only resumed after the end of a fault (errors: %s)', (hasErrors, expected) => {
+  const stalls = [{ from: 3000, to: 50_000, faults: ['Isolate node-1'], hasErrors }];
+  expect(listFindings([], { longestSilence: null, stalls })).toEqual([expect.stringMatching(expected)]);
+});
+
+test("the timeline does not count Quorate's checks as the cluster's gap", () => {
+  const view = { faults: [], gaps: [{ from: 1000, to: 6000, checksMs: 3000 }], duration: 60_000, left: [] };
+  expect(buildApplicationTimeline(view, application).find(({ source }) => source === 'cluster')?.text).toMatch(
+    /^A gap of 2\.0 s .* plus 3\.0 s for Quorate's checks$/,
   );
-  expect(withMissedFaults(application, faults).missedFaults).toEqual(['At 70000']);
-  expect(withMissedFaults({ ...application, endedAt: 80_000 }, faults)).not.toHaveProperty('missedFaults');
-  expect(withMissedFaults({ ...application, outcome: 'hung' }, faults)).not.toHaveProperty('missedFaults');
 });

@@ -1,10 +1,13 @@
-import type { ApplicationLine, ApplicationReport } from '../model/application.ts';
-import type { ExperimentView } from '../model/experiment.ts';
+import {
+  minSilenceMs,
+  type ApplicationLine,
+  type ApplicationReport,
+  type ApplicationStall,
+} from '../model/application.ts';
+import { getDowntimeMs, type ExperimentView, type WriteGap } from '../model/experiment.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { describeExperimentVerdict, formatExperimentDuration, formatExperimentTime } from './report-text.ts';
 
-/** A shorter pause in an application's output is not worth a finding, since many print a line every second. */
-const minSilenceMs = 2000;
 /**
  * A shorter gap in the writes of Quorate's clients can be one slow write, such as one that tries a lost server first.
  */
@@ -21,20 +24,6 @@ export interface ApplicationTimelineRow {
 }
 
 type ExperimentFacts = Pick<ExperimentView, 'faults' | 'gaps' | 'duration' | 'left'>;
-
-/** Adds the faults that an application's verdict says nothing about to its report. */
-export function withMissedFaults(application: ApplicationReport, faults: ExperimentView['faults']): ApplicationReport {
-  const missedFaults = listMissedFaults(application, faults);
-  return missedFaults.length === 0 ? application : { ...application, missedFaults };
-}
-
-function listMissedFaults(
-  { outcome, endedAt }: ApplicationReport,
-  faults: ExperimentView['faults'],
-): readonly string[] {
-  if ((outcome !== 'passed' && outcome !== 'failed') || endedAt === null) return [];
-  return faults.filter(({ from }) => from > endedAt).map(({ title }) => title);
-}
 
 /** Returns an application's longest pause in its output, if it has printed anything and the pause is notable. */
 export function findNotableSilence({
@@ -56,18 +45,21 @@ export function describeOwnClientsVerdict(view: ExperimentView): string | null {
 
 /** Lists what an experiment has shown about its application, apart from its outcome, a sentence for each. */
 export function listApplicationFindings(view: ExperimentFacts, application: ApplicationReport): readonly string[] {
-  const { name, outcome, endedAt, lineCount, lines } = application;
-  const hasOwnVerdict = outcome === 'passed' || outcome === 'failed';
+  const { name, outcome, endedAt, lineCount, lines, missedFaults = [], stalls = [] } = application;
+  const hasOwnVerdict = outcome === 'passed' || outcome === 'failed' || missedFaults.length > 0;
   const hasLeftEarly = hasOwnVerdict && endedAt !== null && endedAt < view.duration;
   return [
     ...describeSilence(view, application),
-    ...(hasLeftEarly ? [describeEarlyExit(name, endedAt, listMissedFaults(application, view.faults))] : []),
+    ...stalls.map((stall) => describeStall(name, stall)),
+    ...(hasLeftEarly ? [describeEarlyExit(name, endedAt, missedFaults)] : []),
     ...(outcome === 'not-ready' && lineCount === 0
       ? [`${name} printed nothing at all. It may buffer its output, as Python does without \`-u\`.`]
       : []),
     ...(outcome === 'passed' && view.faults.length === 0 ? ['The schedule has injected no fault.'] : []),
     ...(outcome === 'hung'
-      ? [`The standard input of ${name} was closed when the faults had ended, which asks it to exit.`]
+      ? [
+          `The standard input of ${name} was closed when the faults had ended, which asks it to exit. A server that ignores its input needs \`--stop-signal\`, with a signal that it handles.`,
+        ]
       : []),
     ...(view.left.length > 0 && !hasLeftEarly
       ? [
@@ -78,9 +70,15 @@ export function listApplicationFindings(view: ExperimentFacts, application: Appl
   ];
 }
 
+const formatTitles = (titles: readonly string[]) => formatList(titles.map((title) => `"${title}"`));
+
+function describeStall(name: string, { to, faults, hasErrors }: ApplicationStall): string {
+  const resumed = hasErrors ? 'printed only to stderr, and resumed' : 'only resumed';
+  return `${name} ${resumed} at ${formatExperimentTime(to)}, after Quorate had ended the ${plural(faults.length, 'fault', 'faults')} ${formatTitles(faults)}. Nothing shows that it would recover by itself.`;
+}
+
 function describeEarlyExit(name: string, endedAt: number, missedFaults: readonly string[]): string {
-  const missedTitles = missedFaults.map((title) => `"${title}"`);
-  const missed = missedTitles.length === 0 ? 'the end of the faults' : formatList(missedTitles);
+  const missed = missedFaults.length === 0 ? 'the end of the faults' : formatTitles(missedFaults);
   return `${name} exited at ${formatExperimentTime(endedAt)}, so its verdict says nothing about ${missed}. Let it run until its standard input is closed.`;
 }
 
@@ -114,16 +112,20 @@ export function buildApplicationTimeline(
   contextLines = Infinity,
 ): readonly ApplicationTimelineRow[] {
   const events = listEvents(view, application);
-  const { lines } = application;
+  const { lines, stalls = [] } = application;
   const silence = findNotableSilence(application);
   const firstErrorAt = lines.find(({ stream }) => stream === 'stderr')?.ms;
   // The first ordinary line after the errors usually shows that the application has recovered.
   const recoveredAt = lines.findLast(
     ({ stream }, index) => stream === 'stdout' && lines[index - 1]?.stream === 'stderr',
   )?.ms;
-  const anchors = [...events.map(({ ms }) => ms), silence?.to, firstErrorAt, recoveredAt].flatMap((ms) =>
-    ms === undefined ? [] : [lines.filter((line) => line.ms < ms).length],
-  );
+  const anchors = [
+    ...events.map(({ ms }) => ms),
+    silence?.to,
+    ...stalls.map(({ to }) => to),
+    firstErrorAt,
+    recoveredAt,
+  ].flatMap((ms) => (ms === undefined ? [] : [lines.filter((line) => line.ms < ms).length]));
   const isShown = (index: number) =>
     // The end of the output usually has the application's verdict.
     index >= lines.length - 3 * contextLines ||
@@ -157,16 +159,18 @@ function listEvents(
       ...rowAt(from, 'fault', title),
       ...rowAt(kind === 'action' ? null : to, 'fault', `Ended: ${title}`),
     ]),
-    ...listOutages(gaps).flatMap(({ from, to }) => [
-      ...rowAt(
-        from,
-        'cluster',
-        `A gap of ${formatExperimentDuration(to - from)} begins in the writes of Quorate's clients`,
-      ),
-      ...rowAt(to < duration ? to : null, 'cluster', "Quorate's clients write again"),
+    ...listOutages(gaps).flatMap((gap) => [
+      ...rowAt(gap.from, 'cluster', describeGapStart(gap)),
+      ...rowAt(gap.to < duration ? gap.to : null, 'cluster', "Quorate's clients write again"),
     ]),
     ...rowAt(endedAt, 'application', summary ?? ''),
   ];
+}
+
+function describeGapStart(gap: WriteGap): string {
+  const checks =
+    gap.checksMs === undefined ? '' : `, plus ${formatExperimentDuration(gap.checksMs)} for Quorate's checks`;
+  return `A gap of ${formatExperimentDuration(getDowntimeMs(gap))} begins in the writes of Quorate's clients${checks}`;
 }
 
 /** Builds the table of {@link buildApplicationTimeline}. Its first row has the headings. */

@@ -1,4 +1,4 @@
-import type { ExperimentView } from '../model/experiment.ts';
+import { getDowntimeMs, type ExperimentView } from '../model/experiment.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /** Formats a duration with its unit, e.g. `22 ms` or `16.7 s`. */
@@ -27,7 +27,8 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
   const { writes, gaps, clients, readFrom } = view;
   if (view.verdict === null) return [];
   const { unknown: unknownCount, unknownPresent: unknownPresentCount, refusedPresent: refusedPresentCount } = writes;
-  const gapsMs = gaps.map(({ from, to }) => to - from);
+  const gapsMs = gaps.map(getDowntimeMs);
+  const checksMs = gaps.reduce((sum, gap) => sum + (gap.checksMs ?? 0), 0);
   const totalGapMs = gapsMs.reduce((sum, length) => sum + length, 0);
   const longestGapText =
     gaps.length > 1 ? ` in all, and for ${formatExperimentDuration(Math.max(...gapsMs))} at most` : '';
@@ -43,6 +44,9 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
     gaps.length === 0
       ? 'Writes never stopped for more than a second.'
       : `Writes ${view.lost.length > 0 ? 'stopped or were lost' : 'stopped'} for ${formatExperimentDuration(totalGapMs)}${longestGapText}.`,
+    ...(checksMs > 0
+      ? [`That leaves out ${formatExperimentDuration(checksMs)} in which Quorate checked your data before it acted.`]
+      : []),
     ...clients.flatMap(({ node, reads, staleReads, maxAge }) =>
       maxAge === null
         ? []

@@ -9,6 +9,26 @@ export const applicationTimeoutSeconds = { default: 60, min: 1, max: 86_400 } as
 /** The same as the amount that a user can write. */
 export const applicationTimeoutRange = { unit: 's', ...applicationTimeoutSeconds, allowsFractions: true } as const;
 
+/** The signals that can ask an application to exit, with their numbers on Linux. After SIGKILL it has no verdict. */
+export const stopSignalNumbers = {
+  SIGTERM: 15,
+  SIGINT: 2,
+  SIGQUIT: 3,
+  SIGHUP: 1,
+  SIGUSR1: 10,
+  SIGUSR2: 12,
+  SIGWINCH: 28,
+} as const;
+export type StopSignal = keyof typeof stopSignalNumbers;
+/** The names in {@link stopSignalNumbers}. */
+export const stopSignals = Object.keys(stopSignalNumbers) as StopSignal[];
+
+/** Parses a stop signal as `kill` takes it, e.g. `SIGTERM`, `term` or `15`. Returns null for any other text. */
+export function parseStopSignal(typed: string): StopSignal | null {
+  const word = typed.trim().toUpperCase();
+  return stopSignals.find((name) => [name, name.slice(3), String(stopSignalNumbers[name])].includes(word)) ?? null;
+}
+
 /** The request to run the user's application in a client node. */
 export const applicationRequest = v.strictObject({
   image: text(1000),
@@ -25,6 +45,10 @@ export const applicationRequest = v.strictObject({
   timeoutSeconds: v.exactOptional(
     v.pipe(v.number(), v.minValue(applicationTimeoutSeconds.min), v.maxValue(applicationTimeoutSeconds.max)),
   ),
+  /** Whether it only passes if it has met every fault of the experiment. */
+  needsAllFaults: v.exactOptional(v.literal(true)),
+  /** Sent when its input is closed after the faults. */
+  stopSignal: v.exactOptional(v.picklist(stopSignals)),
 });
 export type ApplicationRequest = v.InferOutput<typeof applicationRequest>;
 
@@ -33,7 +57,7 @@ export type ApplicationRequest = v.InferOutput<typeof applicationRequest>;
  * - `passed`, `failed`: it has exited by itself, with 0 or with another code.
  * - `hung`: it was still running at its time limit.
  * - `not-ready`: it never said that it is ready.
- * - `ended-early`: it exited before the first fault of an experiment.
+ * - `ended-early`: it exited before the first fault of an experiment, or with 0 before another that it had to meet.
  * - `interrupted`: it was removed before it had a verdict, e.g. after Ctrl-C.
  */
 export const applicationOutcomes = ['passed', 'failed', 'hung', 'not-ready', 'ended-early', 'interrupted'] as const;
@@ -47,6 +71,20 @@ const outputLine = v.object({
   omittedBefore: v.exactOptional(v.number()),
 });
 export type ApplicationLine = v.InferOutput<typeof outputLine>;
+
+/** A pause in an application's output that outlasted faults: it only resumed after Quorate had ended them. */
+const stall = v.object({
+  from: v.number(),
+  to: v.number(),
+  /** The titles of those faults. */
+  faults: list(v.string()),
+  /** Whether only stdout paused, while it kept printing to stderr. */
+  hasErrors: v.boolean(),
+});
+export type ApplicationStall = v.InferOutput<typeof stall>;
+
+/** A shorter pause in an application's output is not worth a finding, since many print a line every second. */
+export const minSilenceMs = 2000;
 
 /**
  * What an application has done. Times are milliseconds on the time axis of its experiment, and negative before the
@@ -66,8 +104,10 @@ export const applicationReport = v.object({
   startedAt: v.number(),
   readyAt: v.nullable(v.number()),
   endedAt: v.nullable(v.number()),
-  /** The titles of the faults that began after it had exited with a verdict. Missing if there were none. */
+  /** The titles of the faults that it has not met, because it had exited. Missing if there were none. */
   missedFaults: v.exactOptional(list(v.string())),
+  /** Missing if there were none. */
+  stalls: v.exactOptional(list(stall)),
   /** The longest period without output since it was ready. Null before that. */
   longestSilence: v.nullable(v.object({ from: v.number(), to: v.number() })),
   /** The number of lines that it has printed, including those that were not stored. */

@@ -88,6 +88,8 @@ const faultSpan = v.object({
   from: v.number(),
   /** When its last command returned, or null until then. The fault took effect between `from` and this time. */
   inPlace: nullableNumber,
+  /** When Quorate began to end the fault. Missing until then, for actions and restarts, and in older reports. */
+  ending: v.exactOptional(v.number()),
   /** When the fault was ended. Null while it is in effect. */
   to: nullableNumber,
 });
@@ -141,6 +143,16 @@ const writePoint = v.object({
 export type WritePoint = v.InferOutput<typeof writePoint>;
 
 const spanFields = { from: v.number(), to: v.number() };
+
+const writeGap = v.object({
+  ...spanFields,
+  /** How much of the gap Quorate has caused itself, by checking data before it acted. Missing if none. */
+  checksMs: v.exactOptional(v.number()),
+});
+export type WriteGap = v.InferOutput<typeof writeGap>;
+
+/** Returns the part of a gap that is the cluster's downtime, in ms. */
+export const getDowntimeMs = ({ from, to, checksMs = 0 }: WriteGap): number => to - from - checksMs;
 
 const lostWriteGroup = v.object({
   node: v.string(),
@@ -201,7 +213,7 @@ export const experimentView = v.object({
   /** The lost writes, in groups with no surviving write in between. */
   lost: list(lostWriteGroup),
   /** The periods of more than a second in which no client made a write that was acknowledged and survived. */
-  gaps: list(v.object(spanFields)),
+  gaps: list(writeGap),
   clients: list(clientSummary),
   /** The nodes whose servers were read at the end. */
   readFrom: list(v.string()),
@@ -252,7 +264,7 @@ export const storedExperiment = v.object({
   ...writeCountFields,
   staleReads: nullableNumber,
   maxAge: nullableNumber,
-  /** The total length of the periods without a surviving write. */
+  /** The total length of the periods without a surviving write, apart from Quorate's own checks. */
   withoutWrites: v.number(),
   longestGap: v.number(),
   /** The median latency of the client with most acknowledged writes. */
@@ -277,7 +289,7 @@ export function toStoredExperiment(view: ExperimentView): StoredExperiment | nul
   if (at === null || verdict === null) return null;
   const { acknowledged, refused, unknown, lost } = writes;
   const { application } = view;
-  const gapLengths = view.gaps.map(({ from, to }) => to - from);
+  const gapLengths = view.gaps.map(getDowntimeMs);
   const [busiestClient] = clients.toSorted((a, b) => b.acknowledged - a.acknowledged);
   const maxAges = clients.flatMap(({ maxAge }) => maxAge ?? []);
   return {

@@ -44,7 +44,8 @@ export interface Application {
   readonly command: string;
   /**
    * `passed` or `failed`: it has exited with 0 or another code. `hung`: it still ran at its time limit. `not-ready`: it
-   * did not get ready in time. `ended-early`: it exited before the first fault. `interrupted`: it was removed first.
+   * did not get ready in time. `ended-early`: it exited before the first fault, or with 0 before any fault of a run
+   * with `--all-faults`. `interrupted`: it was removed first.
    */
   readonly outcome: 'passed' | 'failed' | 'hung' | 'not-ready' | 'ended-early' | 'interrupted' | null;
   /** The outcome in a sentence. */
@@ -55,8 +56,20 @@ export interface Application {
   /** Null if it never got ready. */
   readonly readyAt: number | null;
   readonly endedAt: number | null;
-  /** The titles of the faults that began after it had passed or failed. Missing if there were none. */
+  /** The titles of the faults that it has not met, because it had exited. Missing if there were none. */
   readonly missedFaults?: readonly string[];
+  /**
+   * The pauses in its output that only ended after Quorate had ended a fault, so that nothing shows that it would
+   * recover by itself. Missing if there were none.
+   */
+  readonly stalls?: readonly {
+    readonly from: number;
+    readonly to: number;
+    /** The titles of those faults. */
+    readonly faults: readonly string[];
+    /** Whether only stdout paused, while it kept printing to stderr. */
+    readonly hasErrors: boolean;
+  }[];
   /** Its longest period without output since it was ready. */
   readonly longestSilence: { readonly from: number; readonly to: number } | null;
   /** The number of lines that it has printed, apart from empty ones. */

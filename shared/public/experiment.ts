@@ -89,7 +89,15 @@ export interface ExperimentReport extends ExperimentSubject {
     readonly to: number;
   }[];
   /** The periods of more than a second without a successful write: one that was acknowledged, and not lost later. */
-  readonly gaps: readonly { readonly from: number; readonly to: number }[];
+  readonly gaps: readonly {
+    readonly from: number;
+    readonly to: number;
+    /**
+     * How much of the gap is not the cluster's downtime, because Quorate checked data before it promoted a server or
+     * ended a fault. Missing if none.
+     */
+    readonly checksMs?: number;
+  }[];
   readonly clients: readonly ClientSummary[];
   /** The nodes whose servers were read at the end. */
   readonly readFrom: readonly string[];
@@ -132,6 +140,8 @@ export interface FaultSpan {
   readonly from: number;
   /** When its last command returned. The fault took effect between `from` and this time. */
   readonly inPlace: number | null;
+  /** When Quorate began to end it. Missing if it has not, and for an action or a restart. */
+  readonly ending?: number;
   /** When it was ended. Null if it was not. */
   readonly to: number | null;
 }
@@ -193,7 +203,7 @@ export interface ExperimentFigures extends ExperimentSubject, WriteCounts {
   readonly staleReads: number | null;
   /** The age of the stalest read, in ms. */
   readonly maxAge: number | null;
-  /** The sum of the times without writes, in ms. */
+  /** The sum of the times without writes, in ms. Like `longestGap`, it leaves out Quorate's own checks. */
   readonly withoutWrites: number;
   readonly longestGap: number;
   /** The median latency of the client with the most acknowledged writes, in ms. */

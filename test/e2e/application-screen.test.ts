@@ -65,8 +65,12 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await sheet.getByLabel('Ready after').fill('connected');
   await sheet.getByLabel('More variables').fill("GREETING='a b' PGHOST=");
   await sheet.getByLabel('Time to get ready').fill('5m');
+  await sheet.getByLabel('Signal to send').fill('KILL');
+  await expect(start).toBeDisabled();
+  await sheet.getByLabel('Signal to send').fill('term');
+  await sheet.getByLabel('Fail if it misses a fault').check();
   await expect(sheet).toContainText(
-    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s -- npm test',
+    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s --all-faults --stop-signal SIGTERM -- npm test',
   );
   await expect(sheet).toContainText('What your application writes meanwhile can be lost');
   await expectAccessible(page, 'the form of an application');
@@ -82,6 +86,8 @@ test('the Test sheet starts an experiment with an application, and its panel sho
         command: ['npm', 'test'],
         ready: 'connected',
         variables: ['GREETING=a b', 'PGHOST='],
+        needsAllFaults: true,
+        stopSignal: 'SIGTERM',
       },
     });
   await expect(page.getByRole('list', { name: 'latest lines' })).toContainText('20 orders are stored');

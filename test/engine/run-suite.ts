@@ -226,6 +226,45 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
     expect([exitCode, experiment.application?.outcome]).toEqual([7, 'failed']);
   });
 
+  test.for(['partition: isolate\n    on: node-1', 'pause: node-1'])(
+    'the report says that an application only resumed after the end of %j',
+    long,
+    async (fault) => {
+      const file = write('stall.experiment.yaml', `experiment: Stall\nsteps:\n  - ${fault}\n  - wait: 4s\n`);
+      const ask = 'curl -sf -m 1 -o /dev/null node-1:2379/version && echo stored';
+      const script = `bash -c 'until read -rt 0.5; [ $? = 1 ]; do ${ask}; done; ${ask}'`;
+      const { experiment } = await runDuring(file, ['--ready', 'stored'], script);
+      expect(experiment.application?.stalls).toMatchObject([{ faults: [experiment.faults[0]?.title] }]);
+      expect((await quorate('report', experiment.id)).stdout).toContain(
+        'Nothing shows that it would recover by itself',
+      );
+    },
+  );
+
+  test.for([
+    [[], 0, 'passed'],
+    [['--all-faults'], 1, 'ended-early'],
+  ] as const)(
+    'an application that misses a fault with the options %j exits with %i',
+    long,
+    async ([options, code, outcome]) => {
+      const steps = '  - kill: node-3\n  - wait: 8s\n  - pause: node-2\n';
+      const file = write('two.experiment.yaml', `experiment: Two\nsteps:\n${steps}`);
+      const script = 'echo up; while curl -sf -m 1 -o /dev/null node-3:2379/version; do sleep 0.2; done; sleep 3';
+      const { exitCode, experiment } = await runDuring(file, ['--ready', 'up', ...options], script);
+      expect([exitCode, experiment.application]).toMatchObject([code, { outcome, missedFaults: ['Pause node-2'] }]);
+    },
+  );
+
+  test.for([
+    ['handles', 'trap "exit 0" INT;', 'INT', 0, /passed/],
+    ['does not handle', '', 'TERM', 143, /SIGTERM ended it/],
+  ] as const)('a server that %s its stop signal has a verdict', long, async ([, trap, signal, code, summary]) => {
+    const options = ['--ready', 'up', '--all-faults', '--stop-signal', signal];
+    const { exitCode, experiment } = await runDuring(killFollower, options, `${trap} while echo up; do sleep 1; done`);
+    expect([exitCode, experiment.application?.summary]).toEqual([code, expect.stringMatching(summary)]);
+  });
+
   test('a schedule that names app is refused while another client has that name', long, async () => {
     const file = write('cut.experiment.yaml', 'experiment: Cut\nsteps:\n  - link: [app, node-1]\n    cut: true\n');
     const other = await startShell();

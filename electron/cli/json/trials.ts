@@ -133,6 +133,7 @@ export const applicationKeys: JsonKeys<ApplicationReport, Json.Application> = {
   readyAt: 'number',
   endedAt: 'number',
   missedFaults: ['text'],
+  stalls: [{ from: 'number', to: 'number', faults: ['text'], hasErrors: 'boolean' }],
   longestSilence: { from: 'number', to: 'number' },
   lineCount: 'number',
   lines: [{ ms: 'number', stream: 'text', text: 'text', omittedBefore: 'number' }],
@@ -146,10 +147,12 @@ export const experimentReportKeys: JsonKeys<ExperimentView | ExperimentReport, J
   at: 'number',
   verdict: 'text',
   why: 'text',
-  faults: [{ kind: 'text', title: 'text', nodes: ['text'], from: 'number', inPlace: 'number', to: 'number' }],
+  faults: [
+    { kind: 'text', title: 'text', nodes: ['text'], from: 'number', inPlace: 'number', ending: 'number', to: 'number' },
+  ],
   writes: { ...writeCountsKeys, unknownPresent: 'number', refusedPresent: 'number' },
   lost: [{ node: 'text', count: 'number', first: 'number', last: 'number', from: 'number', to: 'number' }],
-  gaps: [{ from: 'number', to: 'number' }],
+  gaps: [{ from: 'number', to: 'number', checksMs: 'number' }],
   clients: [
     {
       ...writeCountsKeys,

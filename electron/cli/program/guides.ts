@@ -264,13 +264,13 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   run: {
     notes: [
       "The container gets the variables that the cluster's drivers read, such as `PGHOST`. `partition`, `link`, `capture` and `logs` can name it. In a partition, it stays with the majority unless it is named.",
-      'With `--during`, its standard input is closed when the faults have ended, and its exit code is the verdict. If it hangs, never gets ready, or exits before the first fault, that is a failure too.',
+      'With `--during`, its standard input is closed when the faults have ended, and its exit code is the verdict. If it hangs, never gets ready, or exits before the first fault, that is a failure too. With `--all-faults`, so is an exit before any later fault.',
       'With a lab file, the lab is deployed first and destroyed afterwards. If Quorate is killed, the next `quorate run` removes what this one has left.',
     ],
     examples: {
       'run demo --image shop-tests -- env': 'print the variables that an application gets',
       'run demo --image node:22 --mount . -- npm test': 'run the tests in this folder against the lab',
-      'run ha.quorate.yaml --image shop-tests --during split-brain --ready connected -- npm test':
+      'run ha.quorate.yaml --image shop-tests --during split-brain --ready connected --all-faults -- npm test':
         'deploy a lab, and test a failover',
     },
   },

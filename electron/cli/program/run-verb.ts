@@ -33,7 +33,15 @@ export function addRunVerb(program: Command, runner: CommandRunner): void {
     .option('--zone <zone>', 'put it into this zone of the lab')
     .option('--during <experiment>', 'run this built-in experiment or file meanwhile')
     .option('--seed <number>', 'instead of --during, choose the faults at random')
-    .option('--ready <text>', 'start the faults after a line with this text or regular expression; default: at once')
+    .option(
+      '--ready <text>',
+      'start the faults after a line with this text or regular expression, in which a tag such as [READY] is text; default: at once',
+    )
+    .option('--all-faults', 'fail if the application exits before it has met every fault')
+    .option(
+      '--stop-signal <signal>',
+      'after the faults, also send this signal, such as TERM, to a server that ignores its input',
+    )
     .option(
       '--timeout <duration>',
       'with --during, the time to get ready, and to exit after the faults (default: 60s); otherwise the time to exit',

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { CliContext } from '../cli.ts';
-import { readRunOptions } from './run-options.ts';
+import { readRunOptions, type RunOptions } from './run-options.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -13,4 +13,25 @@ it('takes the value of `--env NAME` from the environment, or says that it is mis
   const { request } = await read('API_TOKEN', 'log.level', 'PGHOST=');
   expect(request.variables).toEqual(['API_TOKEN=a=b', 'log.level=debug', 'PGHOST=']);
   await expect(read('NO_SUCH_VARIABLE')).rejects.toThrow('The variable NO_SUCH_VARIABLE is not set.');
+});
+
+const readWith = (options: Partial<RunOptions>) =>
+  readRunOptions(
+    { recipes: new Map() } as unknown as CliContext,
+    [],
+    { image: 'shop', mount: [], env: [], set: [], input: true, ...options },
+    false,
+  );
+
+it.each(['SIGTERM', 'term', '15'])('reads `--stop-signal %s`', async (stopSignal) => {
+  expect((await readWith({ seed: '1', stopSignal })).request.stopSignal).toBe('SIGTERM');
+});
+
+it.each([
+  [{ seed: '1', stopSignal: 'KILL' }, '"KILL" is not a signal that asks an application to exit.'],
+  [{ seed: '1', stopSignal: '' }, '"" is not a signal'],
+  [{ stopSignal: 'TERM' }, '--stop-signal needs --during.'],
+  [{ allFaults: true }, '--all-faults needs --during.'],
+] as const)('refuses %j', async (options, message) => {
+  await expect(readWith(options)).rejects.toThrow(message);
 });

@@ -1,7 +1,15 @@
 import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { applicationTimeoutRange, type ApplicationRequest } from '../../../shared/model/application.ts';
+import {
+  applicationTimeoutRange,
+  parseStopSignal,
+  stopSignals,
+  type ApplicationRequest,
+  type StopSignal,
+} from '../../../shared/model/application.ts';
 import type { ExperimentSource } from '../../../shared/model/experiment.ts';
+import { sanitiseInput } from '../../../shared/text/printable.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 import { checkStepsWithoutLab } from '../../features/trials/experiment/file/check-steps.ts';
 import { readExperimentSource } from '../../features/trials/experiment/file/sources.ts';
 import { combineValidationErrors } from '../../lib/files/validation-errors.ts';
@@ -22,6 +30,8 @@ export interface RunOptions extends ReportOptions, ApprovalOptions {
   readonly seed?: string;
   readonly ready?: string;
   readonly timeout?: string;
+  readonly allFaults?: true;
+  readonly stopSignal?: string;
   readonly force?: true;
   /** The values of `--set`, for a temporary lab. */
   readonly set: readonly string[];
@@ -40,8 +50,9 @@ export async function readRunOptions(
   options: RunOptions,
   isLabTemporary: boolean,
 ): Promise<{ readonly request: ApplicationRequest; readonly source: ExperimentSource | null }> {
-  const { image, name, zone, ready, during, seed, timeout } = options;
-  const optionWithoutExperiment = (['ready', 'html', 'force'] as const).find((key) => options[key] !== undefined);
+  const { image, name, zone, ready, during, seed, timeout, allFaults, stopSignal, html, force } = options;
+  const experimentOptions = { ready, 'all-faults': allFaults, 'stop-signal': stopSignal, html, force };
+  const [optionWithoutExperiment] = Object.entries(experimentOptions).find(([, value]) => value !== undefined) ?? [];
   if (during === undefined && seed === undefined && optionWithoutExperiment !== undefined)
     throw new LabError('input/invalid', `--${optionWithoutExperiment} needs --during.`, {
       field: optionWithoutExperiment,
@@ -60,10 +71,21 @@ export async function readRunOptions(
     ...(zone !== undefined && { zone }),
     ...(ready !== undefined && { ready }),
     ...(timeout !== undefined && { timeoutSeconds: parseOptionAmount('timeout', timeout, applicationTimeoutRange) }),
+    ...(allFaults && { needsAllFaults: allFaults }),
+    ...(stopSignal !== undefined && { stopSignal: requireStopSignal(stopSignal) }),
   };
   const source = await resolveExperimentSource(during, seed);
   if (source !== null) await checkExperiment(cli, source);
   return { request, source };
+}
+
+function requireStopSignal(typed: string): StopSignal {
+  const signal = parseStopSignal(typed);
+  if (signal !== null) return signal;
+  throw new LabError('input/invalid', `"${sanitiseInput(typed)}" is not a signal that asks an application to exit.`, {
+    field: 'stop-signal',
+    fix: `Use ${formatList(stopSignals, 'or')}.`,
+  });
 }
 
 /** Adds the value from this process's environment to a name, which keeps a secret off the command line. */

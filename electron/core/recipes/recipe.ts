@@ -4,8 +4,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { DrillFault } from '../../../shared/model/drill.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCommand, Step } from '../steps/step.ts';
-import type { ReplicaComparer, ReplicaDigester } from './guard/replica-comparer.ts';
+import type { NodeCommand, Operator, Step } from '../steps/step.ts';
+import type { ReplicaComparer, ReplicaDigester, ReplicaPair } from './guard/replica-comparer.ts';
 import type { AccessContext, ClientAccess } from './client-access.ts';
 import type { RecipeData } from './data/data.ts';
 import type { KnownPort } from './known-port.ts';
@@ -273,6 +273,11 @@ export interface ManualFailover {
    * compute such a digest.
    */
   readonly digester?: ReplicaDigester;
+  /**
+   * Whether the log of `source` proves that all it has beyond `survivor` are writes of test clients. False if in doubt.
+   * With this, no digest has to be taken between a fault and the promotion.
+   */
+  readonly hasOnlyTestWrites?: (operator: Operator, pair: Pick<ReplicaPair, 'source' | 'survivor'>) => Promise<boolean>;
   /**
    * Returns the commands that make an old primary read-only, and those that undo this. The node can still be made to
    * follow another primary while it is read-only.

@@ -129,11 +129,11 @@ export async function stopDockerNode(api: DockerApi, id: string, graceSeconds: n
   );
 }
 
-/** Kills a node with SIGKILL. Succeeds if it is not running. */
-export async function killDockerNode(api: DockerApi, id: string): Promise<void> {
+/** Kills a node, by default with SIGKILL. Succeeds if it is not running. */
+export async function killDockerNode(api: DockerApi, id: string, signal = 'SIGKILL'): Promise<void> {
   try {
     await unpauseAndRetryIfPaused(api, id, () =>
-      api.withClient({ purpose: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
+      api.withClient({ purpose: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal })),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'node/not-running')) throw error;

@@ -6,6 +6,7 @@ import {
   type ApplicationReport,
 } from '../../../shared/model/application.ts';
 import { defaultClientName, type NamedClient } from '../../../shared/model/client-node.ts';
+import type { FaultSpan } from '../../../shared/model/experiment.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { reserveName, type ReservedName } from '../../core/labs/reserved-names.ts';
@@ -16,7 +17,8 @@ import { deferred } from '../../lib/deferred.ts';
 import { maskSecrets } from '../../lib/secrets/mask-secrets.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
 import { createClientNode, inheritLinkFaults, type ClientDependencies, type PlannedClient } from './client-node.ts';
-import { summariseOutcome } from './outcome.ts';
+import { listMissedFaults, summariseOutcome } from './outcome.ts';
+import { OutputPauses } from './output-pauses.ts';
 import { OutputRecorder } from './output-recorder.ts';
 import { createReadyTest } from './read-request.ts';
 import { createVariableMasker } from './secrets.ts';
@@ -35,8 +37,8 @@ export class Application {
   #process: AttachedProcess | null = null;
   #startedAt: Millis | null = null;
   #readyAt: Millis | null = null;
-  #lastOutputAt: Millis = 0;
-  #longestSilence: { readonly from: Millis; readonly to: Millis } | null = null;
+  #pauses: OutputPauses | null = null;
+  #listFaults: () => readonly FaultSpan[] = () => [];
   #end: { readonly at: Millis; readonly exitCode: number | null; readonly outcome: ApplicationOutcome } | null = null;
   /** How far the first fault has got. Null once it is in place, or if none is expected. */
   #firstFault: 'pending' | 'begun' | null = null;
@@ -110,6 +112,11 @@ export class Application {
     this.#follow(await starting);
   }
 
+  /** Sets the faults by which the report judges the application. Their times are absolute. */
+  trackFaults(listFaults: () => readonly FaultSpan[]): void {
+    this.#listFaults = listFaults;
+  }
+
   /** From now on, an exit counts as too early, whatever its code. */
   expectFault(): void {
     this.#firstFault = 'pending';
@@ -134,10 +141,16 @@ export class Application {
     return !this.hasEnded;
   }
 
-  /** Closes the application's standard input, which tells it that the faults are over. */
-  closeInput(): void {
+  /**
+   * Tells the application that the faults are over: closes its standard input, and sends its stop signal.
+   * @throws LabError 'engine/*'
+   */
+  async requestExit(): Promise<void> {
+    const { stopSignal } = this.planned.request;
     this.#isInputClosed = true;
     this.#process?.endInput();
+    if (stopSignal !== undefined && this.#client !== null && !this.hasEnded)
+      await this.deps.engine.clients.signal(this.#client, stopSignal);
   }
 
   /** Waits until the application exits. If it does not in time, it has hung. @throws LabError 'cancelled' */
@@ -163,9 +176,18 @@ export class Application {
   /** Returns what the application has done so far, or null if it has not started. @param originAt default: its start */
   buildReport(originAt = this.#startedAt): ApplicationReport | null {
     if (this.#startedAt === null || originAt === null) return null;
-    const { image, command, ready } = this.planned.request;
-    const { at: endedAt = null, exitCode = null, outcome = null } = this.#end ?? {};
-    const silence = this.#findLongestSilence(endedAt ?? Date.now());
+    const { image, command, ready, needsAllFaults, stopSignal } = this.planned.request;
+    const { at: endedAt = null, exitCode = null, outcome: ownOutcome = null } = this.#end ?? {};
+    const faults = this.#listFaults();
+    const missedFaults = this.#end === null ? [] : listMissedFaults(this.#end, faults);
+    const outcome = needsAllFaults && ownOutcome === 'passed' && missedFaults.length > 0 ? 'ended-early' : ownOutcome;
+    const toRelative = <S extends { from: Millis; to: Millis }>(span: S) => ({
+      ...span,
+      from: span.from - originAt,
+      to: span.to - originAt,
+    });
+    const silence = this.#pauses?.findLongestSilence(endedAt ?? Date.now()) ?? null;
+    const stalls = this.#pauses?.listStalls(faults).map(toRelative) ?? [];
     const wasReady = this.#readyAt !== null;
     const lines = this.#output.listLines(originAt);
     const facts = {
@@ -175,6 +197,8 @@ export class Application {
       ready: ready && this.#maskLine(ready),
       timeoutMs: this.timeoutMs,
       lines,
+      missedFaults,
+      sentSignal: this.#isInputClosed ? stopSignal : undefined,
     };
     return {
       name: this.#name,
@@ -186,7 +210,9 @@ export class Application {
       startedAt: this.#startedAt - originAt,
       readyAt: this.#readyAt === null ? null : this.#readyAt - originAt,
       endedAt: endedAt === null ? null : endedAt - originAt,
-      longestSilence: silence && { from: silence.from - originAt, to: silence.to - originAt },
+      ...(missedFaults.length > 0 && { missedFaults }),
+      ...(stalls.length > 0 && { stalls }),
+      longestSilence: silence && toRelative(silence),
       lineCount: this.#output.lineCount,
       lines,
     };
@@ -203,8 +229,7 @@ export class Application {
     const record = (stream: 'stdout' | 'stderr') => (bytes: Uint8Array) => {
       if (this.hasEnded) return;
       const at = Date.now();
-      this.#longestSilence = this.#findLongestSilence(at);
-      this.#lastOutputAt = at;
+      this.#pauses?.add(stream, at);
       this.#output.add(stream, bytes, at);
     };
     process.onData(record('stdout'));
@@ -221,16 +246,9 @@ export class Application {
   }
 
   #markReady(at: Millis): void {
-    this.#readyAt = this.#lastOutputAt = at;
+    this.#readyAt = at;
+    this.#pauses = new OutputPauses(at);
     this.#ready.resolve();
-  }
-
-  /** Returns the longest period without output from the time of readiness until `now`. */
-  #findLongestSilence(now: Millis): { readonly from: Millis; readonly to: Millis } | null {
-    const longest = this.#longestSilence;
-    if (this.#readyAt === null) return null;
-    const isLongestNow = longest === null || now - this.#lastOutputAt > longest.to - longest.from;
-    return isLongestNow ? { from: this.#lastOutputAt, to: now } : longest;
   }
 
   /** Only the first call counts. */

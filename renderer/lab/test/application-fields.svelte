@@ -12,7 +12,7 @@
   let { form = $bindable(), errors, isRepeat }: Props = $props();
 
   const words = labWords.test.application;
-  const fields = ['image', 'command', 'ready', 'timeout', 'folder', 'variables'] as const;
+  const fields = ['image', 'command', 'ready', 'timeout', 'folder', 'variables', 'stopSignal'] as const;
   const id = $props.id();
 </script>
 
@@ -41,6 +41,7 @@
           {#if error !== undefined}<p id="{id}-{field}-error" class="c-danger t12">{error}</p>{/if}
         </div>
       {/each}
+      <label class="all-faults"><input type="checkbox" bind:checked={form.needsAllFaults} /> {words.allFaults}</label>
     </div>
   {/if}
 </div>
@@ -61,6 +62,10 @@
     display: grid;
     gap: 2px;
     align-content: start;
+  }
+  .all-faults {
+    align-self: start;
+    margin-top: 22px;
   }
   [type='text'] {
     min-width: 0;

@@ -1,5 +1,9 @@
 import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
-import { applicationTimeoutRange, type ApplicationRequest } from '../../../shared/model/application.ts';
+import {
+  applicationTimeoutRange,
+  parseStopSignal,
+  type ApplicationRequest,
+} from '../../../shared/model/application.ts';
 import { parseArguments } from '../../../shared/shell/parse-line.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { labWords } from '../words.ts';
@@ -18,6 +22,9 @@ export interface ApplicationForm {
   folder: string;
   /** Words as in a shell, each `NAME=VALUE`. */
   variables: string;
+  /** As `kill` takes it, e.g. `TERM`. */
+  stopSignal: string;
+  needsAllFaults: boolean;
 }
 
 /** The form before anything is typed. */
@@ -29,6 +36,8 @@ export const emptyApplicationForm: Readonly<ApplicationForm> = {
   timeout: '',
   folder: '',
   variables: '',
+  stopSignal: '',
+  needsAllFaults: false,
 };
 
 const splitWords = (line: string) => (line.trim() === '' ? [] : parseArguments(line.trim()));
@@ -57,13 +66,17 @@ export function parseApplicationForm({
   timeout,
   folder,
   variables,
+  stopSignal: typedSignal,
+  needsAllFaults,
 }: ApplicationForm): ParsedApplicationForm {
   const [argv, assignments] = [splitWords(command), splitWords(variables)];
   const areAssignmentsValid = assignments?.every((text) => /^[^\s=]+=/.test(text)) === true;
   // The backend's working folder means nothing to the user of the app.
   const isFolderValid = /^(?:$|[/\\]|[A-Za-z]:[/\\])/.test(folder.trim());
   const limit = timeout.trim() === '' ? null : parseAmount(timeout, applicationTimeoutRange);
+  const stopSignal = parseStopSignal(typedSignal);
   const errors = {
+    ...(stopSignal === null && typedSignal.trim() !== '' && { stopSignal: words.badSignal }),
     ...(limit !== null && 'reason' in limit && { timeout: words.badTimeout(limit.reason) }),
     ...(argv === null && { command: words.needsShell }),
     ...(!areAssignmentsValid && { variables: words.badVariables }),
@@ -78,6 +91,8 @@ export function parseApplicationForm({
     variables: assignments,
     ...(ready !== '' && { ready }),
     ...(limit !== null && 'value' in limit && { timeoutSeconds: limit.value }),
+    ...(stopSignal !== null && { stopSignal }),
+    ...(needsAllFaults && { needsAllFaults }),
   };
   return { request, errors };
 }
@@ -88,7 +103,16 @@ export function parseApplicationForm({
  */
 export function formatRunArguments(
   lab: string,
-  { image, command, mounts = [], variables = [], ready, timeoutSeconds }: ApplicationRequest,
+  {
+    image,
+    command,
+    mounts = [],
+    variables = [],
+    ready,
+    timeoutSeconds,
+    stopSignal,
+    needsAllFaults,
+  }: ApplicationRequest,
   experimentArguments: readonly string[],
 ): readonly string[] {
   return [
@@ -98,6 +122,8 @@ export function formatRunArguments(
     ...experimentArguments,
     ...(ready === undefined ? [] : ['--ready', ready]),
     ...(timeoutSeconds === undefined ? [] : ['--timeout', `${timeoutSeconds}s`]),
+    ...(needsAllFaults ? ['--all-faults'] : []),
+    ...(stopSignal === undefined ? [] : ['--stop-signal', stopSignal]),
     ...(command.length === 0 ? [] : ['--', ...command]),
   ];
 }

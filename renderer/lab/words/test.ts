@@ -1,4 +1,5 @@
-import { applicationTimeoutSeconds } from '../../../shared/model/application.ts';
+import { applicationTimeoutSeconds, stopSignals } from '../../../shared/model/application.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 import type { DrillFault } from '../../../shared/model/drill.ts';
 import { formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
 
@@ -73,7 +74,10 @@ export const testWords = {
         timeout: { title: 'Time to get ready, and to exit', placeholder: `${applicationTimeoutSeconds.default} s` },
         folder: { title: 'Folder to mount at /work', placeholder: 'None' },
         variables: { title: 'More variables', placeholder: 'NAME=VALUE …' },
+        stopSignal: { title: 'Signal to send after the faults', placeholder: 'None' },
       },
+      allFaults: 'Fail if it misses a fault',
+      badSignal: `Use ${formatList(stopSignals, 'or')}.`,
       needsShell: "This must be one plain command. For anything else, write sh -c '…'.",
       badVariables: 'Write each as NAME=VALUE, with quotes around spaces.',
       badTimeout: (reason: string) => `It ${reason}.`,

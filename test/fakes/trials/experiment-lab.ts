@@ -54,7 +54,7 @@ export class ExperimentLab {
   readonly typed: string[] = [];
   failing = '';
   /** Called each time a digest of a node's data has been computed. */
-  onDigest: (node: string) => void = () => undefined;
+  onDigest: (node: string) => unknown = () => undefined;
   /** If true, the database is leaderless: every member accepts writes while it reaches a majority. */
   isLeaderless = false;
   /** If true, every server refuses the test clients, as after a user has turned authentication on. */
@@ -219,7 +219,7 @@ export class ExperimentLab {
           }),
           digester: async (_operator, node) => {
             const digest = [...this.server(node).rows].filter((row) => !row.includes('/')).join();
-            this.onDigest(node);
+            await this.onDigest(node);
             return digest;
           },
         },

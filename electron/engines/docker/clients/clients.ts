@@ -9,7 +9,7 @@ import { copyIntoContainer } from '../files.ts';
 import { hasImage, hasOwnCommand } from '../images.ts';
 import { inspectNodeOrClient, listClients } from '../list.ts';
 import { connectContainer } from '../networks.ts';
-import { startDockerNode } from '../nodes.ts';
+import { killDockerNode, startDockerNode } from '../nodes.ts';
 import { listSidecars } from '../sidecars/containers.ts';
 import type { SidecarLinks } from '../sidecars/links.ts';
 import {
@@ -97,6 +97,9 @@ export class DockerClients implements EngineClients {
 
   readonly readLog: EngineClients['readLog'] = (client, options) =>
     readContainerLog(this.dependencies.api, getApplicationContainerName(client), options);
+
+  readonly signal: EngineClients['signal'] = (client, signal) =>
+    killDockerNode(this.dependencies.api, getApplicationContainerName(client), signal);
 
   async remove({ id, lab, node }: FoundNode): Promise<void> {
     const { api, links } = this.dependencies;

@@ -27,11 +27,11 @@ export class ApplicationSteps {
 
   /**
    * Tells the application that the faults are over, and gives it time to check its data and exit.
-   * @throws LabError 'cancelled'
+   * @throws LabError 'cancelled' | 'engine/*'
    */
   async awaitVerdict(): Promise<void> {
     const { application } = this;
-    application.closeInput();
+    await application.requestExit();
     await this.#runWait('verdict', `Wait until ${application.client.name} exits`, (signal) =>
       application.waitForExit(signal, application.timeoutMs),
     );

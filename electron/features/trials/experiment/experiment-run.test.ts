@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { toWireError } from '../../../../shared/errors.ts';
+import { listExperimentFindings } from '../../../../shared/experiment/report-text.ts';
+import { toStoredExperiment } from '../../../../shared/model/experiment.ts';
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
 
 let lab: ExperimentLab;
@@ -20,7 +22,7 @@ test('counts what an isolated primary acknowledges as lost, and leaves one prima
     lost: [{ node: 'node-1', count: 25 }],
     gaps: [{ from: 800, to: 3000 }],
     faults: [
-      { kind: 'links', title: 'Isolate node-1', from: 1000, to: 6000 },
+      { kind: 'links', title: 'Isolate node-1', from: 1000, ending: 6000, to: 6000 },
       { kind: 'action', title: 'promote node-2', from: 3000 },
       { kind: 'action', title: 'rejoin node-1' },
     ],
@@ -28,6 +30,16 @@ test('counts what an isolated primary acknowledges as lost, and leaves one prima
   expect(experiment?.clients.map(({ maxAge }) => maxAge !== null && maxAge > 2000)).toEqual([true, false, false]);
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-2'] });
   expect(lab.stores.reports.map(({ history }) => history.length)).toEqual([3]);
+});
+
+test("does not count a comparison before the promotion as the cluster's downtime", async () => {
+  lab.onDigest = () => new Promise((resolve) => setTimeout(resolve, 4000));
+  const { experiment } = await lab.follow(
+    await lab.start(['wait: 1s', 'cut: leader', 'wait: 2s', 'failover', 'wait: 1s']),
+  );
+  expect(experiment?.gaps).toMatchObject([{ checksMs: 4000 }]);
+  expect(experiment && toStoredExperiment(experiment)?.withoutWrites).toBeLessThan(3000);
+  expect(experiment && listExperimentFindings(experiment)).toContainEqual(expect.stringContaining('leaves out 4.0 s'));
 });
 
 test('lets nobody else change the links until it has ended', async () => {

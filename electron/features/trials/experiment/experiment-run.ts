@@ -54,6 +54,10 @@ export class ExperimentRun implements TrialConductor {
   ) {
     const { application } = dependencies;
     this.#progress = { startedAt: null, stoppedAt: null, isScheduleComplete: false, finalRead: null, application };
+    // The actions of the rollback are no faults that an application could miss.
+    application?.trackFaults(() =>
+      trial.timeline.listSpans(0).filter(({ from }) => from < (this.#progress.stoppedAt ?? Infinity)),
+    );
   }
 
   isRolledBack(): boolean {
@@ -80,7 +84,7 @@ export class ExperimentRun implements TrialConductor {
     const failoverDriver = new FailoverDriver(stage, trial, actions, disks);
     // Ending a fault brings a node back, which can lose data. Unless the user accepts that, wait until it is safe.
     const waitUntilSafe = async (endingFaults?: EndingFaults) => {
-      if (!dependencies.force) await waitUntilSafeToEndFaults(trial, endingFaults);
+      if (!dependencies.force) await trial.timeline.recordCheck(() => waitUntilSafeToEndFaults(trial, endingFaults));
     };
     const stepRunner = new ScheduleStepRunner(stage, trial, {
       waitUntilSafe,

@@ -1,6 +1,5 @@
-import { withMissedFaults } from '../../../../shared/experiment/application-text.ts';
 import { listLabLinks } from '../../../../shared/links/reach.ts';
-import type { ExperimentReport, ExperimentView } from '../../../../shared/model/experiment.ts';
+import type { ExperimentReport, ExperimentView, WriteGap } from '../../../../shared/model/experiment.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { checkHistory, type FinalRead } from '../checks/check-history.ts';
 import type { ResolvedExperiment } from './preview.ts';
@@ -64,7 +63,6 @@ export function buildExperimentView(
   const successfulRead = finalRead !== null && 'rowsBySeries' in finalRead ? finalRead : null;
   const rowsByNode = successfulRead === null ? null : getRowsByClientNode(trial, successfulRead.rowsBySeries);
   const application = progress.application?.buildReport(startedAt) ?? undefined;
-  const faults = trial.timeline.listSpans(startedAt ?? 0);
   const analysis = checkHistory(histories, rowsByNode, durationMs);
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
@@ -88,7 +86,7 @@ export function buildExperimentView(
     faults,
     writes: analysis.writes,
     lost: analysis.lost,
-    gaps: analysis.gaps,
+    gaps: analysis.gaps.map((gap) => withChecks(trial, gap, startedAt ?? 0)),
     // The summaries have the order of `nodeClients`. Each gets its client's server, and in `why` its last error.
     clients: analysis.clients.map((summary, index) => {
       const client = trial.clients.nodeClients[index];
@@ -104,8 +102,18 @@ export function buildExperimentView(
     stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // `left` lists what the rollback could not undo.
     left: trial.rollbackFailures.map(describeRollbackFailure),
-    ...(application && { application: withMissedFaults(application, faults) }),
+    ...(application && { application }),
   };
+}
+
+/**
+ * Adds the time for which Quorate's checks have prolonged a gap. They only do so if the cluster waits for Quorate: one
+ * that fails over by itself does that meanwhile.
+ */
+function withChecks({ lab, timeline }: Trial, gap: WriteGap, originAt: Millis): WriteGap {
+  const isFailoverManual = lab.canary.buildPromoteCommands !== undefined;
+  const checksMs = isFailoverManual ? timeline.measureChecksMs(originAt + gap.from, originAt + gap.to) : 0;
+  return checksMs > 0 ? { ...gap, checksMs } : gap;
 }
 
 /** Returns the numbers of each client's rows, by the client's node instead of by the name of its series. */

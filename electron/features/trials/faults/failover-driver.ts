@@ -89,7 +89,9 @@ export class FailoverDriver {
     const { stage, trial } = this;
     const { manualFailover } = trial.lab.canary;
     if (manualFailover === undefined) return stage.runStep('failover', title, (task) => this.#awaitWrites(task));
-    const rankedNodes = await stage.runStep('failover', title, (task) => this.#rankCandidates(task));
+    const rankedNodes = await trial.timeline.recordCheck(() =>
+      stage.runStep('failover', title, (task) => this.#rankCandidates(task)),
+    );
     await this.#promoteFirstAccepted(rankedNodes, manualFailover.promoteActionId);
   }
 
@@ -99,7 +101,7 @@ export class FailoverDriver {
    */
   async #promoteFirstAccepted(rankedNodes: readonly string[], promoteActionId: string): Promise<void> {
     const { stage, trial, actions } = this;
-    const view = await stage.inspectLab();
+    const view = await trial.timeline.recordCheck(() => stage.inspectLab());
     // A disconnected leader's own client keeps writing, and no candidate has those test rows. So the promotion is then
     // forced, once the trial has checked that only test rows are at risk. Otherwise the trial adds no check of its own,
     // and leaves the decision to the guard.
@@ -210,6 +212,8 @@ export class FailoverDriver {
    */
   async #removeRowsFromRivals(): Promise<void> {
     const { stage, trial } = this;
+    // The removal would be a write that the rival's log cannot tell from one of the user.
+    if (trial.lab.canary.manualFailover?.hasOnlyTestWrites !== undefined) return;
     const view = await stage.inspectLab();
     const survivor = trial.findLeader(view);
     // A rival's rows are removed by the client on its node. That client must always use its own node's server, since

@@ -27,6 +27,8 @@ export class FaultTimeline {
    * faulty links that were added. For an action of the recipe, it is null.
    */
   readonly #entries: { readonly span: FaultSpan; readonly cause: NodeOperation | readonly LabLink[] | null }[] = [];
+  /** When Quorate checked data or planned an action. These periods do not overlap. */
+  readonly #checks: { readonly from: Millis; to: Millis }[] = [];
 
   /** Returns the recorded spans. @param originAt the time to which their times are relative */
   listSpans(originAt: Millis): readonly FaultSpan[] {
@@ -35,6 +37,7 @@ export class FaultTimeline {
       ...span,
       from: span.from - originAt,
       inPlace: toRelative(span.inPlace),
+      ...(span.ending !== undefined && { ending: span.ending - originAt }),
       to: toRelative(span.to),
     }));
   }
@@ -50,7 +53,7 @@ export class FaultTimeline {
     );
     for (const { span, cause } of ongoingFaults) {
       const isEndedByOperation = faultsEndedBy[operation]?.some((fault) => fault === cause);
-      if (isEndedByOperation) span.to = now;
+      if (isEndedByOperation) endSpan(span, startedAt, now);
     }
     const isRepair = ['start', 'resume', 'reconnect'].includes(operation);
     const isAlreadyInPlace = ongoingFaults.some(({ cause }) => cause === operation);
@@ -64,8 +67,9 @@ export class FaultTimeline {
   }
 
   /** Records the end of a disk fault. */
-  recordDiskFaultEnd(node: string, fault: 'bad' | 'wipe'): void {
-    for (const { span, cause } of this.#entries) if (cause === fault && span.nodes[0] === node) span.to ??= Date.now();
+  recordDiskFaultEnd(node: string, fault: 'bad' | 'wipe', startedAt: Millis): void {
+    for (const { span, cause } of this.#entries)
+      if (cause === fault && span.nodes[0] === node) endSpan(span, startedAt, Date.now());
   }
 
   /**
@@ -81,7 +85,7 @@ export class FaultTimeline {
       list.some((other) => isDeepStrictEqual(other, link));
     for (const { span, cause: addedLinks } of this.#entries) {
       const isLinkSpan = typeof addedLinks === 'object' && addedLinks !== null;
-      if (isLinkSpan && !addedLinks.some((link) => containsLink(faultyLinks, link))) span.to ??= endedAt;
+      if (isLinkSpan && !addedLinks.some((link) => containsLink(faultyLinks, link))) endSpan(span, startedAt, endedAt);
     }
     if (newFault === undefined) return;
     const newLinks = faultyLinks.filter((link) => !containsLink(newFault.previousFaultyLinks, link));
@@ -89,6 +93,21 @@ export class FaultTimeline {
     const nodes = [...new Set(newLinks.flatMap(({ from, to }) => [from, to]))].toSorted();
     const span = { kind: 'links', title: newFault.title, nodes, from: startedAt, inPlace: endedAt, to: null } as const;
     this.#entries.push({ span: { ...span }, cause: newLinks });
+  }
+
+  /** Runs work of Quorate's own that an administrator would not do, such as a comparison, and records its time. */
+  async recordCheck<T>(work: () => Promise<T>): Promise<T> {
+    const check = { from: Date.now(), to: Infinity };
+    this.#checks.push(check);
+    return work().finally(() => (check.to = Date.now()));
+  }
+
+  /** Returns how much of a period was spent in {@link recordCheck}. */
+  measureChecksMs(from: Millis, to: Millis): number {
+    return this.#checks.reduce(
+      (sum, check) => sum + Math.max(0, Math.min(to, check.to) - Math.max(from, check.from)),
+      0,
+    );
   }
 
   /** Runs an action of the recipe, and records its span. */
@@ -106,4 +125,9 @@ export class FaultTimeline {
       span.to = Date.now();
     }
   }
+}
+
+/** Only the first end of a fault counts. */
+function endSpan(span: FaultSpan, ending: Millis, to: Millis): void {
+  if (span.to === null) Object.assign(span, { ending, to });
 }

@@ -112,8 +112,10 @@ export class TrialActions {
     hasOwnGuard: boolean,
     replacedReplicas: ReplacedReplicas | undefined,
   ): Promise<void> {
-    const { name } = this.trial;
-    const risk = this.hasUserConsent ? null : await this.#describeDataAtRisk(input, replacedReplicas);
+    const { name, timeline } = this.trial;
+    const risk = this.hasUserConsent
+      ? null
+      : await timeline.recordCheck(() => this.#describeDataAtRisk(input, replacedReplicas));
     if (risk !== null && !hasOwnGuard) {
       const { action, node, settings = {} } = input;
       const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
@@ -130,30 +132,42 @@ export class TrialActions {
    */
   async runWithoutDataCheck(input: ActionInput): Promise<void> {
     const { stage, trial } = this;
-    const { title, steps } = await this.planAction(input);
+    const { title, steps } = await trial.timeline.recordCheck(() => this.planAction(input));
     const { node = null } = input;
     // The record lists each node that the trial may have promoted. In a split brain, the latest of them keeps its data.
     if (node !== null && input.action === trial.lab.canary.manualFailover?.promoteActionId) {
-      await this.#renewDigest(node);
+      await trial.timeline.recordCheck(() => this.#renewDigest(node));
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
     }
     const actionInfo = trial.lab.recipe.info.actions.find(({ id }) => id === input.action);
     await stage.workOnNodes(actionInfo && getActionWork(actionInfo, node), () =>
-      trial.timeline.recordAction(title, node, () => stage.runSteps(steps, uncancellable)),
+      trial.timeline.recordAction(title, node, () => stage.runSteps(this.#withRecordedChecks(steps), uncancellable)),
     );
     // A step of the kind `nodes` creates containers, e.g. to replace a member.
     const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
     if (hasCreatedContainers) await trial.trackReplacedContainers();
   }
 
+  /** The procedures that come before an action's last commands are its guards. Later ones complete the action. */
+  #withRecordedChecks(steps: readonly Step[]): readonly Step[] {
+    const lastCommandsIndex = steps.findLastIndex(({ kind }) => kind === 'commands');
+    return steps.map((step, index) => {
+      if (step.kind !== 'procedure' || index > lastCommandsIndex) return step;
+      const run: typeof step.run = (...args) => this.trial.timeline.recordCheck(() => step.run(...args));
+      return { ...step, run };
+    });
+  }
+
   /**
    * An application keeps writing until the fault, which outdates the initial digest. What a standby has at its
-   * promotion survives, so an old primary with the same digest has nothing of its own.
+   * promotion survives, so an old primary with the same digest has nothing of its own. This delays the promotion, so it
+   * is left out if the old primary's log can show the same later.
    */
   async #renewDigest(standby: string): Promise<void> {
     const { stage, trial } = this;
-    const digester = trial.lab.canary.manualFailover?.digester;
-    if (digester === undefined || this.hasUserConsent || trial.record.hasApplication !== true) return;
+    const { digester, hasOnlyTestWrites } = trial.lab.canary.manualFailover ?? {};
+    if (digester === undefined || hasOnlyTestWrites !== undefined) return;
+    if (this.hasUserConsent || trial.record.hasApplication !== true) return;
     const digest = await new UserDataChecker(stage, trial, digester).readDigest(standby);
     if (digest !== null) await trial.updateRecord({ digest });
   }

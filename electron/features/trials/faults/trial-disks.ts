@@ -56,10 +56,11 @@ export class TrialDisks {
     const { stepRunner, trial } = this;
     const { disks: badDiskNodes = [] } = trial.record;
     if (badDiskNodes.length === 0) return;
+    const startedAt = Date.now();
     await stepRunner.runStep('disks', `Heal the disk of ${formatList([...new Set(badDiskNodes)])}`, () =>
       healDisks(trial.deps, trial.name, badDiskNodes),
     );
-    for (const node of badDiskNodes) trial.timeline.recordDiskFaultEnd(node, 'bad');
+    for (const node of badDiskNodes) trial.timeline.recordDiskFaultEnd(node, 'bad', startedAt);
     await trial.updateRecord({ disks: [] });
   }
 
@@ -67,6 +68,7 @@ export class TrialDisks {
   async replaceWiped(): Promise<void> {
     const { stepRunner, trial } = this;
     for (const node of new Set(trial.record.wiped)) {
+      const startedAt = Date.now();
       // A replacement can consist of several plans. `planNext` returns the next plan, and `onNodesRunning` tells a plan
       // that its new containers exist.
       let plan: RunPlan | undefined = await this.planReplace(node);
@@ -75,7 +77,7 @@ export class TrialDisks {
         await plan.onNodesRunning?.();
       }
       await trial.trackReplacedContainers();
-      trial.timeline.recordDiskFaultEnd(node, 'wipe');
+      trial.timeline.recordDiskFaultEnd(node, 'wipe', startedAt);
       await trial.updateRecord({ wiped: trial.record.wiped?.filter((wipedNode) => wipedNode !== node) ?? [] });
     }
   }

@@ -9,7 +9,8 @@ import type { ReplicaDigester } from '../../../core/recipes/guard/replica-compar
 /**
  * Determines whether overwriting a node's replica would lose any of the user's data. It compares digests, which leave
  * out the rows of the test clients. Nothing is lost if the replica's digest equals the initial digest, taken at the
- * start of the trial, or the digest of the replica that replaces it.
+ * start of the trial, or the digest of the replica that replaces it. If the recipe can read the answer
+ * from a replica's log, that comes first, because a digest reads all data.
  */
 export class UserDataChecker {
   constructor(
@@ -68,8 +69,12 @@ export class UserDataChecker {
   ): Promise<string | null> {
     // For each node: true if its digest equals the initial one or the survivor's, false if not, null if it is
     // unreadable.
+    const { hasOnlyTestWrites } = this.trial.lab.canary.manualFailover ?? {};
     const matches = await Promise.all(
-      nodes.map((node) => hasOnlyTestRows(this.digester, operator, { source: node, survivor }, initialDigest)),
+      nodes.map(async (source) => {
+        const isProvenByLog = survivor !== null && (await hasOnlyTestWrites?.(operator, { source, survivor })) === true;
+        return isProvenByLog || hasOnlyTestRows(this.digester, operator, { source, survivor }, initialDigest);
+      }),
     );
     const differs = (index: number) => matches[index] === false;
     const isUnreadable = (index: number) => matches[index] === null;
