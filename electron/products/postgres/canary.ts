@@ -12,12 +12,13 @@ import {
   followPrimaryCommand,
   pidFile,
   promotePostgresCommand,
-  rewindCommand,
   psqlCommand,
   startPostgresCommand,
   stopPostgresCommand,
   startPostgresUnitCommand,
 } from './commands.ts';
+import { rewindOrCopyCommand } from './actions/replace-data.ts';
+import { hasOnlyTestWrites } from './replicas/test-writes.ts';
 import { setSynchronous } from './actions/synchronous.ts';
 import { requirePostgresDatabase, locateServer } from './server-state.ts';
 
@@ -43,9 +44,10 @@ export const createPostgresClientSpec = (
   // What an experiment needs for a failover or a switchover, since neither is automatic.
   manualFailover: {
     promoteActionId: 'promote',
-    chooseFollowAction: (node) => ({ action: 'rejoin', node }),
+    chooseFollowAction: (node) => ({ action: 'rejoin', node, settings: { how: 'auto' } }),
     replicaOverwritingActionIds: [],
     digester: computeDataDigest,
+    hasOnlyTestWrites,
     buildWriteBlockCommands,
   },
   // The failover of a drill: promotes the best standby, and points the other standbys and the clients at it.
@@ -75,7 +77,7 @@ export const createPostgresClientSpec = (
     return [
       awaitPostgresCommand(target),
       stopPostgresCommand(target),
-      rewindCommand(locateServer(drill, target), locateServer(drill, candidate)),
+      rewindOrCopyCommand(locateServer(drill, target), locateServer(drill, candidate)),
       startPostgresCommand(locateServer(drill, target)),
       // Undo each command with which the promotion turned synchronous replication off.
       ...synchronousOffCommands.map(() => setSynchronous(candidate, anyStandby)),
