@@ -142,8 +142,8 @@ export const parts = [
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
   {
     name: 'run',
-    files: 'engine/run*',
-    images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
+    files: 'engine/run* engine/timers',
+    images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey net',
     packages: keyring,
   },
   {

@@ -1,4 +1,5 @@
 import type { ExperimentView } from '../model/experiment.ts';
+import { describeChangedTimers } from '../text/timer-text.ts';
 import { buildApplicationTable, describeOwnClientsVerdict, listApplicationFindings } from './application-text.ts';
 import { layOutPlot, type ApplicationLane, type ExperimentPlot, type PlotLane } from './plot.ts';
 import { buildClientTable, buildFaultTable, listExperimentFindings, formatExperimentDuration } from './report-text.ts';
@@ -73,7 +74,7 @@ export function renderExperimentReport(view: ExperimentView): string {
 <p class="about">${escapeHtml(subtitleParts.join(' · '))}</p>
 <p class="about">${escapeHtml(description)}</p>
 ${renderApplicationVerdict(view)}<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeOwnClientsVerdict(view) ?? 'The writes were not checked')}</p>
-<ul>${[...listExperimentFindings(view), ...cleanupProblems].map(renderFinding).join('')}</ul>
+<ul>${[...listExperimentFindings(view), ...describeChangedTimers(view), ...cleanupProblems].map(renderFinding).join('')}</ul>
 <h2>Latency of each write</h2>
 ${renderPlot(layOutPlot(view, plotWidthPx))}
 ${renderLegend()}

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { Millis } from './observed.ts';
+import type { WithChangedTimers } from './timer.ts';
 
 /**
  * How a drill breaks its target. `process`: only the database server is killed (SIGKILL), and its node keeps
@@ -118,7 +119,7 @@ export interface PathView {
 }
 
 /** The state or the result of a drill. Printed by `quorate drill --json`. Times are relative to the fault. */
-export interface DrillView {
+export interface DrillView extends WithChangedTimers {
   readonly lab: string;
   /** Kind of the recipe, so that drills of different recipes can be compared. */
   readonly recipe: string;

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 import { applicationOutcomes, applicationReport, type ApplicationRequest } from './application.ts';
 import type { LinkInput } from './link.ts';
+import { changedTimers } from './timer.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 const nullableNumber = v.nullable(v.number());
@@ -203,6 +204,7 @@ export const experimentView = v.object({
   complete: v.boolean(),
   /** What has ended the schedule from outside, e.g. `This computer slept for 3 min`. Nothing after it is included. */
   interruption: v.exactOptional(v.string()),
+  timers: changedTimers,
   faults: list(faultSpan),
   writes: v.object({
     ...writeCountFields,

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { WithChangedTimers } from './timer.ts';
 import type { NodeGroup } from './zones.ts';
 
 /** The range and default of a proof's timeout: the seconds in which writes must work again after a kill. */
@@ -106,7 +107,7 @@ export interface ProofPreview {
 }
 
 /** The state or result of a proof. */
-export interface ProofView extends Omit<ProofPreview, 'haltedDaemons'> {
+export interface ProofView extends Omit<ProofPreview, 'haltedDaemons'>, WithChangedTimers {
   /** When the proof began to take its initial snapshot of the lab, in milliseconds since 1970. Missing until then. */
   readonly at?: number;
   /** The node that is being tested or restarted. */

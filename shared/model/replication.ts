@@ -57,6 +57,8 @@ export interface ReplicationTraits {
 export interface FaultReactions {
   /** The product's name for the time after which a silent leader is replaced, e.g. `election timer`, `ttl`. */
   readonly timeoutName?: string;
+  /** The product's default for that time. */
+  readonly defaultTimeoutMs?: number;
   /**
    * Whether the leader gives up its role when its node is shut down cleanly. If false, the others wait for their
    * timeout, as after a crash.

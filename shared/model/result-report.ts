@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { typedCommand } from './challenge.ts';
 import { drillFaults, storedDrill, type DrillView } from './drill.ts';
 import { proofOutcomes, proofJudgements, type ProofView } from './proof.ts';
+import { changedTimers } from './timer.ts';
 
 // The schemas that validate the stored details of a result. `DrillView` and `ProofView` document the keys of a drill
 // and of a proof.
@@ -53,6 +54,7 @@ const drillSchema: v.GenericSchema<unknown, DrillView> = v.object({
   restored: v.boolean(),
   restoredAt: v.exactOptional(number),
   remedy: commandsSchema,
+  timers: changedTimers,
 });
 
 const proofSchema: v.GenericSchema<unknown, ProofView> = v.object({
@@ -82,6 +84,7 @@ const proofSchema: v.GenericSchema<unknown, ProofView> = v.object({
   restarted: readonlyArray(text),
   restores: readonlyArray(text),
   changes: v.nullable(readonlyArray(text)),
+  timers: changedTimers,
 });
 
 const conversationSchema = v.object({

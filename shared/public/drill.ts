@@ -1,4 +1,5 @@
 import type { Millis } from './common.ts';
+import type { ChangedTimer } from './timer.ts';
 
 /** The result of a drill. Fields of the type `Millis` are timestamps. Fields called `ms` are relative to the fault. */
 export interface Drill {
@@ -76,6 +77,8 @@ export interface Drill {
    * restarts the server.
    */
   readonly remedy: readonly { readonly on: string; readonly line: string }[];
+  /** The product's timers that differ from its defaults. Missing if the recipe declares none. */
+  readonly timers?: readonly ChangedTimer[];
 }
 
 /** An event during a drill. */

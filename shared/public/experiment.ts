@@ -1,6 +1,7 @@
 import type { Application } from './application.ts';
 import type { Millis } from './common.ts';
 import type { Problem } from './files.ts';
+import type { ChangedTimer } from './timer.ts';
 
 /** The description of an experiment that ships with Quorate. */
 export interface ExperimentCard {
@@ -123,6 +124,8 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly application?: Application;
   /** All writes and reads of each client. Missing if the report could not be stored. */
   readonly history?: readonly ClientHistory[];
+  /** The product's timers that differ from its defaults. Missing if the recipe declares none. */
+  readonly timers?: readonly ChangedTimer[];
 }
 
 /** A fault, and how long it lasted. */

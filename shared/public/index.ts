@@ -27,4 +27,5 @@ export type * from './replica.ts';
 export type * from './run.ts';
 export type * from './snapshot.ts';
 export type * from './streams.ts';
+export type * from './timer.ts';
 export type * from './trace.ts';

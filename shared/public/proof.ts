@@ -1,3 +1,5 @@
+import type { ChangedTimer } from './timer.ts';
+
 /** The result of a proof. */
 export interface Proof {
   readonly lab: string;
@@ -22,6 +24,8 @@ export interface Proof {
    * the end.
    */
   readonly changes: readonly string[] | null;
+  /** The product's timers that differ from its defaults. Missing if the recipe declares none. */
+  readonly timers?: readonly ChangedTimer[];
 }
 
 /** The result for one node or zone that was killed, or was about to be. */

@@ -6,10 +6,12 @@ import { clientNode, hangingApplication, withPartition } from './lab/application
 import { experimentRun, splitBrain } from './lab/experiment-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { healthy, openView } from './lab/screen.ts';
+import { changedTimers, changedTimerText } from './lab/timers.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 
-const report = { ...splitBrain('a1', false), application: hangingApplication };
+const stalls = [{ from: 4000, to: 50_000, faults: ['Isolate node-1'], hasErrors: false }];
+const report = { ...splitBrain('a1', false), timers: changedTimers, application: { ...hangingApplication, stalls } };
 const { lab, name, title, description } = report;
 const schedule = { steps: ['Isolate the leader'], waits: 0, mayErase: false, firstFault: null, problems: [] };
 const preview: ExperimentPreview = { name, title, description, ...schedule };
@@ -93,6 +95,7 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await expect(page.getByRole('list', { name: 'latest lines' })).toContainText('20 orders are stored');
   server.run(experimentRun('done', report));
   await expect(page.getByRole('region', { name: 'Experiment: Split brain' })).toContainText('app failed');
+  await expect(page.getByRole('region', { name: 'Experiment: Split brain' })).toContainText(changedTimerText);
 });
 
 test("Results puts the application's lines between the faults, as text", async ({ page }) => {
@@ -104,6 +107,8 @@ test("Results puts the application's lines between the faults, as text", async (
   const article = page.getByRole('article');
   await expect(article.getByRole('heading', { level: 1 })).toContainText('app failed');
   await expect(article).toContainText("Quorate's own clients wrote again at");
+  await expect(article).toContainText('Nothing shows that it would recover by itself');
+  await expect(article).toContainText(changedTimerText);
   const rows = article.getByRole('list', { name: "Your application's output" }).getByRole('listitem');
   await expect(rows).toContainText([
     '20 orders are stored',

@@ -6,6 +6,7 @@ import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { healthy, nodeOn, openScreen } from './lab/screen.ts';
+import { changedTimers, changedTimerText } from './lab/timers.ts';
 import { labView, type Shape } from './lab/views.ts';
 import { LabPage } from './lab-page.ts';
 
@@ -153,3 +154,9 @@ for (const colorScheme of ['light', 'dark'] as const)
     await expectAccessible(page, `a drill, ${colorScheme}`);
     await page.screenshot({ path: join(folder, `drill-ended-${colorScheme}.png`) });
   });
+
+test('a drill names the timers that differ from their defaults', async ({ page }) => {
+  const server = await startDrill(page);
+  server.run(drillRun(3400, true, { timers: changedTimers }));
+  await expect(panel(page)).toContainText(changedTimerText);
+});

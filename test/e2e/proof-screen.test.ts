@@ -3,6 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { test as base } from './shell/test.ts';
 import { proofRun, proofScene, refuted, trial } from './shell/proofs.ts';
+import { changedTimers, changedTimerText } from './lab/timers.ts';
 import { LabPage } from './lab-page.ts';
 
 /** Tests proofs with the real web server, but without an engine. */
@@ -17,7 +18,7 @@ test('a proof says what it changes, begins only after it is confirmed, and ends 
     asked.push(input);
     return Promise.resolve({ runId: 'run-1' });
   };
-  await show(proofScene(proofRun('done', refuted), { 'lab.prove': prove }));
+  await show(proofScene(proofRun('done', { ...refuted, timers: changedTimers }), { 'lab.prove': prove }));
   const opener = page.getByRole('button', { name: 'Test…' });
   await opener.press('Enter');
   const sheet = page.getByRole('dialog', { name: 'Test a' });
@@ -42,7 +43,10 @@ test('a proof says what it changes, begins only after it is confirmed, and ends 
     '> 90.2 s',
   ]);
   await expect(panel.getByRole('row', { name: /^node-4/ })).toContainText('not tried: it is paused');
-  await expect(panel.getByRole('listitem').first()).toHaveText('ovn-northd on node-3 is no longer stopped.');
+  await expect(panel.getByRole('listitem')).toContainText([
+    changedTimerText,
+    'ovn-northd on node-3 is no longer stopped.',
+  ]);
   expect(asked).toEqual([{ lab: 'a', nodes: [], limit: 90 }]);
   await panel.getByRole('button', { name: 'Close the proof' }).click();
   await expect(panel).toHaveCount(0);

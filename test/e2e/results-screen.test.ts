@@ -7,6 +7,7 @@ import { expectAccessible } from './axe.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { splitBrain } from './lab/experiment-run.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
+import { changedTimers, changedTimerText } from './lab/timers.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 import { lab } from './shell/stage.ts';
@@ -18,7 +19,7 @@ function need<T>(value: T | null | undefined): T {
 
 const now = Date.now();
 const [lossy, safe] = [splitBrain('a1', true), splitBrain('b2', false)];
-const drill = need(drillRun(3400, true).drill);
+const drill = need(drillRun(3400, true, { timers: changedTimers }).drill);
 const kept = need(toStoredDrill(drill));
 const slow = { ...kept, lab: 'standby', recipe: 'ovn-pacemaker', leader: 5200, write: 6700, gap: 6790, lost: 2 };
 const experiment = (report: ExperimentReport, at: number): ResultEntry => {
@@ -169,4 +170,9 @@ test('Keep writing leads to its incident, whose title has cause and effect, and 
   await expect(page.getByRole('row', { name: 'ARP' })).toContainText('84 B');
   await expectAccessible(page, 'a capture');
   expect(await saved(page, 'Save as pcap')).toBe('pcap');
+});
+
+test("a drill's report names the timers that differ from their defaults", async ({ page }) => {
+  await open(page, '#/lab/microovn-1/results/fast');
+  await expect(page.getByRole('article')).toContainText(changedTimerText);
 });

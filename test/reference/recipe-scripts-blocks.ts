@@ -4,7 +4,7 @@ import type { ReviewedPrivilege } from '../../shared/model/recipe-folder.ts';
 import { code, table, type Regions } from './markdown.ts';
 
 const scripts: Readonly<Record<ScriptKind, string>> = {
-  node: "services, `status`, `kill`, `holdWrites`, `releaseWrites`, `unreplicated`, `empty`, `install`, the canary's `digest`",
+  node: "services, `status`, `kill`, `holdWrites`, `releaseWrites`, `unreplicated`, `empty`, `install`, the canary's `digest`, a timer's `read`",
   data: '`save`, `check`, `prepare` and `load` of `data`',
   discard: '`discard` of `data`',
   file: '`lastWrite`',

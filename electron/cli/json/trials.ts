@@ -8,6 +8,7 @@ import type {
   StoredExperiment,
 } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
+import type { ChangedTimer } from '../../../shared/model/timer.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { JsonKeys } from '../../core/public-json/keys.ts';
 import type { TestReport } from '../../features/trials/recipe-test/report.ts';
@@ -19,6 +20,16 @@ export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash
 
 /** The keys of one timed write or ping of a drill. */
 const drillSampleKeys: JsonKeys<DrillSample, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
+
+const timerKeys: JsonKeys<ChangedTimer, Json.ChangedTimer> = {
+  name: 'text',
+  valueMs: 'number',
+  defaultMs: 'number',
+  isObserved: 'boolean',
+  nodes: ['text'],
+  setting: 'text',
+  command: { on: 'text', line: 'text' },
+};
 
 /**
  * The keys that `quorate drill --json` prints, with the type of each.
@@ -55,6 +66,7 @@ export const drillKeys: JsonKeys<DrillView, Json.Drill> = {
   restored: 'boolean',
   restoredAt: 'number',
   remedy: [{ on: 'text', line: 'text' }],
+  timers: [timerKeys],
 };
 
 /** The keys that `quorate prove --json` prints. */
@@ -84,6 +96,7 @@ export const proofKeys: JsonKeys<ProofView, Json.Proof> = {
   restarted: ['text'],
   restores: ['text'],
   changes: ['text'],
+  timers: [timerKeys],
 };
 
 /** The public JSON keys of an experiment in the list of available experiments. */
@@ -170,6 +183,7 @@ export const experimentReportKeys: JsonKeys<ExperimentView | ExperimentReport, J
   points: [{ node: 'text', ms: 'number', took: 'number', result: 'text' }],
   stale: [{ node: 'text', ms: 'number', age: 'number' }],
   left: ['text'],
+  timers: [timerKeys],
   application: applicationKeys,
   history: [
     {

@@ -8,6 +8,7 @@ import {
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { askYesOrNo, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
+import { describeChangedTimers } from '../../../shared/text/timer-text.ts';
 import { followRun } from './follow-run.ts';
 
 /** The options of `quorate drill`. */
@@ -90,6 +91,7 @@ export function formatDrillResult(drill: DrillView): readonly string[] {
     ...formatLostWrites(drill),
     ...formatUnacknowledgedWrites(drill),
     ...formatPings(drill),
+    ...describeChangedTimers(drill),
     ...(hasTimedOut && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
     ...(leftoverRowsNote === null ? [] : [`${leftoverRowsNote} The next drill removes them.`]),
   ];

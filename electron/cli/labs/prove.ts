@@ -9,6 +9,7 @@ import {
   formatTrialCells,
   listTrialNotes,
 } from '../../../shared/text/proof-text.ts';
+import { describeChangedTimers } from '../../../shared/text/timer-text.ts';
 import { requireEngine, printNote, printResult, requireConsent, formatTable, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { resolveTargetArguments } from '../nodes/find-node.ts';
@@ -80,6 +81,7 @@ export function formatProofResult(proof: ProofView): readonly string[] {
     ...(rows.length === 0 ? [] : formatTable([['NODE', 'PREDICTED', 'HAPPENED', 'WITHOUT WRITES', 'RESULT'], ...rows])),
     ...trials.flatMap((trial) => listTrialNotes(trial, headline).map((line) => `${trial.node}: ${line}`)),
     ...skipped.map(({ node, why }) => `${node} was not tried: ${why}.`),
+    ...(rows.length === 0 ? [] : describeChangedTimers(proof)),
     ...(summary === null ? [] : ['', summary]),
     ...(changes === null ? [] : describeProofRestore(proof)),
     ...(changes === null || changes.length === 0

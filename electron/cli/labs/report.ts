@@ -16,6 +16,7 @@ import {
 } from '../../../shared/experiment/report-text.ts';
 import { toStoredExperiment, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
 import { escapeControlCharacters } from '../../../shared/text/printable.ts';
+import { describeChangedTimers } from '../../../shared/text/timer-text.ts';
 import { replaceFile } from '../../lib/files/drafts.ts';
 import { printNote, printResult, formatTable, type CliContext } from '../cli.ts';
 import { awaitFirstValue } from '../first-value.ts';
@@ -107,6 +108,7 @@ export function formatExperimentReport(view: ExperimentView): readonly string[] 
     ...formatWithUpperCaseHeadings(buildClientTable(view)),
     '',
     ...listExperimentFindings(view),
+    ...describeChangedTimers(view),
     ...leftoverNotes,
     `${describeOwnClientsVerdict(view)}.`,
     ...(view.application === undefined ? [] : formatApplicationReport(view, view.application)),

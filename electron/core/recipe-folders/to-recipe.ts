@@ -3,10 +3,11 @@ import type { KnownPort } from '../recipes/known-port.ts';
 import { waitForExitCommand } from '../recipes/commands.ts';
 import { defineRecipe } from '../recipes/define-recipe.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { parseTimerMs, type ProductTimer } from '../recipes/timers.ts';
 import { describeFolderAccess } from './client/application-access.ts';
 import { buildCanaryClientSpec } from './client/canary.ts';
 import { toDatabaseInfo } from './database-info.ts';
-import type { RecipeFile } from './format/recipe-file.ts';
+import type { FileTimer, RecipeFile } from './format/recipe-file.ts';
 import { listRecipeLogs } from './logs.ts';
 import { createStatusObserver } from './observe/observe-status.ts';
 import { folderWarnings } from './observe/warnings.ts';
@@ -17,7 +18,7 @@ import { checkMinimumClusterSize } from './plans/refusals.ts';
 import { formParameter, shouldFormCluster } from './plans/nodes.ts';
 import { planFolderRemoveMember } from './plans/remove.ts';
 import { toPrivileges } from './privileges.ts';
-import { folderLabNetwork } from './run-script.ts';
+import { folderLabNetwork, scriptCommand } from './run-script.ts';
 import type { DiskPart } from '../recipes/disk.ts';
 import { buildFolderRecipeData } from './plans/data.ts';
 import { buildFolderRecoveryAction } from './plans/recover.ts';
@@ -85,6 +86,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     ...(data && { data: buildFolderRecipeData(file, data) }),
     ...(diskParts.length > 0 && { disk: { parts: diskParts } }),
     ...(canary === null ? {} : { canary }),
+    ...(file.timers.length > 0 && { listTimers: () => file.timers.map(toProductTimer) }),
     createComparer: (lab) => new FolderReplicaComparer(file, lab),
     observe: createStatusObserver(file),
     logs: listRecipeLogs(file),
@@ -97,6 +99,15 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     formsCluster: shouldFormCluster,
   });
 }
+
+const toProductTimer = ({ name, default: defaultMs, read, setting, restore, perNode }: FileTimer): ProductTimer => ({
+  name,
+  defaultMs,
+  ...(setting !== null && { setting }),
+  ...(restore !== null && { restoreCommand: restore }),
+  ...(perNode && { scope: 'each node' }),
+  read: async ({ operator, node }) => parseTimerMs(await operator.run(scriptCommand(node, read, /* user */ null))),
+});
 
 /** Lists the ports under the recipe's key `ports`, followed by any database ports that are missing from that key. */
 function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] {

@@ -18,6 +18,7 @@ import type { SqlClient } from './sql-client.ts';
 import type { RecipeTroubles } from './troubles/trouble.ts';
 import type { ActionRequest, JoinRequest, LabContext, RemovalRequest, NodeActionRequest } from './lab.ts';
 import type { DiskSpec } from './disk.ts';
+import type { ProductTimer } from './timers.ts';
 import type { ProductVersions } from './versions.ts';
 
 /**
@@ -77,6 +78,8 @@ export interface Recipe {
   createComparer?(lab: LabContext): ReplicaComparer;
   /** Finds out how the user's application reaches the cluster, for `quorate run`. @throws LabError */
   describeClientAccess?(lab: AccessContext): Promise<ClientAccess>;
+  /** Returns the timers that decide how long a failover takes in such a lab, for the reports of trials. */
+  listTimers?(request: LabRequest): readonly ProductTimer[];
   /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
   /** Present if a lab can start on an older version of the product, and be upgraded. */

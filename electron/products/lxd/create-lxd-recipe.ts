@@ -13,6 +13,7 @@ import { buildLxdRecipeInfo } from './info.ts';
 import { listLxdNetworks } from './nodes.ts';
 import { planLxdMemberAddition, planLxdMemberRemoval } from './resize.ts';
 import { checkLxdSettings, deriveSettingsFromPreseed } from './settings.ts';
+import { listLxdTimers } from './timers.ts';
 import { createLxdTestClient } from './test-client.ts';
 import { getLxdLogFile } from './logs.ts';
 import { apiPort } from './commands.ts';
@@ -63,6 +64,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
       buildKillServerCommand: (node) =>
         nodeCommand(node, 'pkill', '-KILL', '-f', `${dialect.daemonProcessName} --group`),
     },
+    listTimers: () => listLxdTimers(dialect),
     troubles: withSolutions(buildLxdTroubles(dialect), buildLxdSolutions(dialect)),
     listDocuments: (lab) => buildPreseedDocuments(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),

@@ -25,6 +25,7 @@ import type { LogFile } from '../../core/recipes/log-file.ts';
 import { rootPrivilege } from '../../core/recipes/root-privilege.ts';
 import { listDatabasesStartingAsPrimary, locateServer } from '../postgres/server-state.ts';
 import { postgresServerLog } from '../postgres/logs.ts';
+import { listPostgresTimers } from '../postgres/timers.ts';
 import { streamingReplication } from '../postgres/traits.ts';
 import { openatticWarnings } from './warning-codes.ts';
 import { psql } from '../postgres/psql.ts';
@@ -133,6 +134,7 @@ export const openattic = defineRecipe({
     // The test client connects to 127.0.0.1, because pg_hba.conf only lists the other hosts.
     createClient: (from) => createPostgresTestClient(from, openatticDatabaseName, '127.0.0.1'),
   },
+  listTimers: listPostgresTimers,
   disk: postgresDisk,
   files: openatticFiles,
   observe: observeWith((lab) => watchOpenattic(lab, database)),

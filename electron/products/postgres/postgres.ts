@@ -8,6 +8,7 @@ import { nodeCommand } from '../../core/recipes/commands.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
 import { rootPrivilege } from '../../core/recipes/root-privilege.ts';
 import { createPostgresClientSpec } from './canary.ts';
+import { listPostgresTimers } from './timers.ts';
 import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
 import { clientPasswordFile, postgresNetworks } from './commands.ts';
 import { appRoleName, planPostgresDeployment, shouldSetUpServers } from './deploy.ts';
@@ -117,6 +118,7 @@ export const postgres = defineRecipe({
     ),
   actions: postgresActions,
   canary: createPostgresClientSpec(appRoleName),
+  listTimers: listPostgresTimers,
   troubles: withSolutions(buildPostgresTroubles(appRoleName), buildPostgresSolutions(appRoleName)),
   createComparer: () => postgresReplicaComparer,
   disk: postgresDisk,

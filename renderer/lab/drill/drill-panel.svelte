@@ -5,6 +5,7 @@
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
+  import ChangedTimers from '../../results/changed-timers.svelte';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import Facts from '../side/facts.svelte';
@@ -159,6 +160,7 @@
     </Section>
     <Section title={clientFacts.title} note={clientFacts.note}><Facts facts={clientFacts.facts} /></Section>
   {/if}
+  {#if drill.timers?.length}<Section title={words.timersTitle}><ChangedTimers report={drill} /></Section>{/if}
   {#if lab.view !== null}
     <Section title={words.leaderByNode} note={measurementWords.now}>
       <LeaderTable databases={lab.view.databases} />

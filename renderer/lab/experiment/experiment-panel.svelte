@@ -6,6 +6,7 @@
   import TrialRunPanel from '../../run/trial-run-panel.svelte';
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import ChangedTimers from '../../results/changed-timers.svelte';
   import ApplicationFindings from '../../results/experiment/application-findings.svelte';
   import ApplicationTimeline from '../../results/experiment/application-timeline.svelte';
   import Findings from '../../results/experiment/findings.svelte';
@@ -80,6 +81,7 @@
     {#if haveWritesBegun}
       <Plot {view} minDurationMs={axisDurationMs} />
     {/if}
+    <ChangedTimers report={view} />
     {#if view.application !== undefined}<ApplicationTimeline {view} application={view.application} />{/if}
   </div>
 </TrialRunPanel>

@@ -19,5 +19,7 @@ export function explainWait(lab: Pick<LabView, 'databases'>, database: DatabaseV
   if (timerMs === null || waitMs < earliestShare * timerMs) return null;
   const timer = words.timerOf(traits.forecast?.timeoutName ?? words.defaultTimerName, promotedBy ?? short);
   const longestWaitMs = timerMs + (traits.electionSpread ?? timerMs) + changeSettleMs;
-  return (waitMs <= longestWaitMs ? words.waitedForTimer : words.longerThanTimer)(timer, timerMs);
+  const explanation = (waitMs <= longestWaitMs ? words.waitedForTimer : words.longerThanTimer)(timer, timerMs);
+  const defaultMs = traits.forecast?.defaultTimeoutMs ?? timerMs;
+  return defaultMs === timerMs ? explanation : `${explanation} ${words.timerDefault(defaultMs)}`;
 }

@@ -5,6 +5,7 @@
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import RichText from '../../parts/rich-text.svelte';
+  import ChangedTimers from '../../results/changed-timers.svelte';
   import ProofTable from '../../results/proof/proof-table.svelte';
   import TrialRunPanel from '../../run/trial-run-panel.svelte';
   import { SnapshotTasks } from '../../snapshots/snapshot-tasks.ts';
@@ -62,6 +63,7 @@
     </div>
   {/if}
   <ProofTable {proof} isRunning={run.state === 'running'} />
+  {#if proof.timers?.length}<div class="afterwards"><ChangedTimers report={proof} /></div>{/if}
   {#if proof.changes !== null}
     <div class="afterwards">
       <h3>{proofWords.changesHeading}</h3>

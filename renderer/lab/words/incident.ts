@@ -66,6 +66,7 @@ export const incidentWords = {
       `${timer} is ${formatUnbroken(ms)}. It runs from the last heartbeat before the fault, and nobody takes over until it expires.`,
     longerThanTimer: (timer: string, ms: number) =>
       `${timer} explains only ${formatUnbroken(ms)} of it. The logs may explain the rest.`,
+    timerDefault: (ms: number) => `The default of this timer is ${formatUnbroken(ms)}.`,
     acceptsWrites: 'The cluster accepts writes',
     clientStillFails: 'The client cannot write yet',
     cannotWriteFrom: (nodes: string) => `Clients on ${nodes} cannot write`,

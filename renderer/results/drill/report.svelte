@@ -4,6 +4,7 @@
   import Ticks from '../../lab/drill/ticks.svelte';
   import { drillWords } from '../../lab/words/drill.ts';
   import Unbroken from '../../parts/unbroken.svelte';
+  import ChangedTimers from '../changed-timers.svelte';
   import FigureTable from '../figure-table.svelte';
   import Fold from '../../parts/fold.svelte';
   import Part from '../part.svelte';
@@ -32,6 +33,7 @@
 </script>
 
 {#if cleanupFailure !== null}<p class="c-warn">{cleanupFailure}</p>{/if}
+<ChangedTimers report={drill} />
 <Part title={words.allWritesTitle} note={drillWords.drill.canaryNote(drill.database, canaryNode, writeIntervalMs)}>
   <div><Ticks {drill} /></div>
 </Part>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { buildClientTable, buildFaultTable, listExperimentFindings } from '../../../shared/experiment/report-text.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
+  import ChangedTimers from '../changed-timers.svelte';
   import FigureTable from '../figure-table.svelte';
   import Fold from '../../parts/fold.svelte';
   import Part from '../part.svelte';
@@ -25,6 +26,7 @@
 </script>
 
 {#if view.application !== undefined}<ApplicationFindings {view} application={view.application} />{/if}
+<ChangedTimers report={view} />
 <Part title={words.plot.title}><Plot {view} /></Part>
 {#if view.application !== undefined}<ApplicationTimeline {view} application={view.application} />{/if}
 {@render earlierResults()}

@@ -3,6 +3,7 @@
   import { describeProofRestore } from '../../../shared/text/proof-text.ts';
   import RichText from '../../parts/rich-text.svelte';
   import Fold from '../../parts/fold.svelte';
+  import ChangedTimers from '../changed-timers.svelte';
   import type { ReportProps } from '../report-props.ts';
   import { resultWords } from '../words.ts';
   import ProofTable from './proof-table.svelte';
@@ -18,6 +19,7 @@
 </script>
 
 <div class="table"><ProofTable {proof} isRunning={false} /></div>
+<ChangedTimers report={proof} />
 {@render earlierResults()}
 <div>
   <Fold title={resultWords.proof.labAfterwardsTitle} count={restoreLines.length} open={hasLabChanged}>

@@ -223,6 +223,20 @@ data:
         rm -rf /var/lib/etcd.new
     - { title: Start etcd, on: all, run: systemctl start etcd }
 
+# etcd only reports its timers when it starts. Its configuration file may have changed since.
+timers:
+  election-timeout:
+    default: 1s
+    perNode: true
+    read: grep -ho '"election-timeout":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
+    setting: electionTimeout
+    restore: sed -i /^election-timeout:/d /etc/etcd.yaml && systemctl restart etcd
+  heartbeat-interval:
+    default: 100ms
+    perNode: true
+    read: grep -ho '"heartbeat-interval":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
+    restore: sed -i /^heartbeat-interval:/d /etc/etcd.yaml && systemctl restart etcd
+
 canary:
   failover: 15
   write: etcdctl put "quorate/$drill/$n" ''

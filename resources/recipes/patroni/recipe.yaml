@@ -495,6 +495,36 @@ data:
   discard: pg-data discard postgres
 
 # libpq finds the primary among the addresses. Each dead one costs a second, so in a fixed order two of them would stop all writes.
+timers:
+  ttl:
+    default: 30s
+    read: echo "$(ask-patroni /config | jq -r '[(.ttl // 30 | tonumber), 20] | max')s"
+    setting: ttl
+    # Patroni lowers the other two unless ttl is at least loop_wait plus twice retry_timeout.
+    restore: &default-timers patronictl edit-config --force -s ttl=30 -s loop_wait=10 -s retry_timeout=10
+  loop_wait:
+    default: 10s
+    read: echo "$(ask-patroni /config | jq -r '.loop_wait // 10')s"
+    restore: *default-timers
+  retry_timeout:
+    default: 10s
+    read: echo "$(ask-patroni /config | jq -r '.retry_timeout // 10')s"
+    restore: *default-timers
+  primary_start_timeout:
+    default: 300s
+    read: echo "$(ask-patroni /config | jq -r '.primary_start_timeout // .master_start_timeout // 300')s"
+    restore: patronictl edit-config --force -s primary_start_timeout=300
+  election-timeout of etcd:
+    default: 1s
+    perNode: true
+    read: grep -ho '"election-timeout":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
+    restore: sed -i /^election-timeout:/d /etc/etcd.yaml && systemctl restart etcd
+  heartbeat-interval of etcd:
+    default: 100ms
+    perNode: true
+    read: grep -ho '"heartbeat-interval":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
+    restore: sed -i /^heartbeat-interval:/d /etc/etcd.yaml && systemctl restart etcd
+
 canary:
   database: postgres
   failover: 50

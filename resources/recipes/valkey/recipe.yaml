@@ -389,6 +389,24 @@ data:
   discard: valkey-data discard
 
 # Without -e, valkey-cli ends with 0 after an error.
+timers:
+  down-after-milliseconds:
+    default: 30s
+    perNode: true
+    read: ask-valkey 26379 'SENTINEL PRIMARY lab' | grep -A2 ^down-after-milliseconds | tail -n 1
+    setting: downAfter
+    restore: valkey-cli -p 26379 SENTINEL SET lab down-after-milliseconds 30000
+  failover-timeout:
+    default: 180s
+    perNode: true
+    read: ask-valkey 26379 'SENTINEL PRIMARY lab' | grep -A2 ^failover-timeout | tail -n 1
+    restore: valkey-cli -p 26379 SENTINEL SET lab failover-timeout 180000
+  repl-diskless-sync-delay:
+    default: 5s
+    perNode: true
+    read: echo "$(ask-valkey 6379 'CONFIG GET repl-diskless-sync-delay' | tail -n 1 | tr -dc 0-9)s"
+    restore: valkey-cli CONFIG SET repl-diskless-sync-delay 5 && valkey-cli CONFIG REWRITE
+
 canary:
   database: valkey
   # If two Sentinels ask for votes at once, neither may win. The next attempt begins after twice failover-timeout.

@@ -40,6 +40,36 @@ export function checkConsistency(recipe: RecipeFile, findings: ValidationFinding
   checkCanary(recipe, findings);
   checkUsers(recipe, findings);
   checkPortsAndLogs(recipe, findings);
+  checkTimers(recipe, findings);
+}
+
+/** Checks that each timer has a way back to its default, and that its setting can hold that default. */
+function checkTimers(recipe: RecipeFile, findings: ValidationFindings): void {
+  for (const { name, default: defaultMs, setting, restore } of recipe.timers) {
+    const path = ['timers', name, 'setting'];
+    const isValid = (key: string) => findings.isValueValid(['timers', name, key]);
+    if (setting === null && restore === null && isValid('setting') && isValid('restore'))
+      findings.refuse(
+        ['timers', name],
+        [`Nothing restores the timer "${sanitiseInput(name)}".`, 'Add `setting` or `restore`.'],
+      );
+    createReferenceChecker(recipe, findings)(path, setting, 'setting');
+    const parameter = recipe.settings.find(({ key }) => key === setting);
+    if (parameter === undefined) continue;
+    if (parameter.type !== 'integer' || !['ms', 's'].includes(parameter.unit)) {
+      findings.refuse(path, [
+        `The setting "${setting}" is not a duration.`,
+        'Give it `type: integer`, and the unit `ms` or `s`.',
+      ]);
+      continue;
+    }
+    const value = parameter.unit === 's' ? defaultMs / 1000 : defaultMs;
+    if (isValid('default') && !(Number.isInteger(value) && value >= parameter.min && value <= parameter.max))
+      findings.refuse(path, [
+        `The setting "${setting}" cannot be ${value}, the timer's default.`,
+        'Change its `min`, `max` or `unit`.',
+      ]);
+  }
 }
 
 /**

@@ -20,6 +20,7 @@ import { actionShape } from './action-keys.ts';
 import { canaryShape } from './canary-keys.ts';
 import { applicationShape } from './application-keys.ts';
 import { connectionShape, logShape, portKeyShape, serviceShape, toFilePort } from './service-keys.ts';
+import { timerNameShape, timerShape } from './timer-keys.ts';
 import { testShape } from './test-keys.ts';
 
 const nodeCountsMapShape = section('`nodes`', {
@@ -129,6 +130,11 @@ const topLevelKeysShape = section(
       null,
       'The test client. Drills, proofs, experiments and the test of the recipe need it.',
     ),
+    timers: optional(
+      mapShape(timerNameShape, timerShape, 'timers by name', { max: 12 }),
+      [],
+      "The product's timers that decide how long a failover takes. The reports of trials name those that do not have their default.",
+    ),
     tests: optional(
       listShape(testShape, 'a list of tests', { max: 30 }),
       [],
@@ -223,6 +229,7 @@ export const recipeShape: YamlShape<RecipeFile> = transformShape(topLevelKeysSha
     needs: parsedRecipe.needs.map(([need, reason]) => ({ need, reason })),
     services: parsedRecipe.services.map(([name, fields]) => ({ name, ...fields })),
     databases,
+    timers: parsedRecipe.timers.map(([name, fields]) => ({ name, ...fields })),
     ports: parsedRecipe.ports.map(toFilePort),
     logs: parsedRecipe.logs.map(([name, fields]) => ({ name, ...fields })),
     founders: parsedRecipe.founders ?? (parsedRecipe.join.length === 0 ? 'all' : 'first'),

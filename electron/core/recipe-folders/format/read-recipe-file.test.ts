@@ -236,3 +236,13 @@ it('reads a script that begins with an empty line', () => {
   const { recipe } = readRecipeFile(recipeText('join:\n  - title: A\n    run: |\n\n      a'));
   expect(recipe?.join[0]?.run.trim()).toBe('a');
 });
+
+it.each([
+  ['', '', 'Nothing restores the timer "ttl".'],
+  ['', 'setting: lock', 'The recipe has no setting "lock".'],
+  [size, 'setting: size', 'The setting "size" is not a duration.'],
+  ['settings: { lock: { type: integer, default: 1, max: 5, unit: s } }', 'setting: lock', '"lock" cannot be 30,'],
+])('refuses a timer that cannot get its default back: %s %s', (settings, keys, message) => {
+  const { problems } = read(`${settings}\ntimers: { ttl: { default: 30s, read: a, ${keys} } }`);
+  expect(formatProblemLines(problems)).toEqual([expect.stringContaining(message)]);
+});

@@ -44,6 +44,7 @@ export interface RecipeFile {
   readonly connect: readonly ConnectionTemplate[];
   /** How the user's application reaches the cluster. */
   readonly application: FileApplication | null;
+  readonly timers: readonly FileTimer[];
   /** The names that packet captures show for ports. The ports of databases are not listed here. */
   readonly ports: readonly FilePort[];
   /** The log files. The output of each service is a log too, but is not listed here. */
@@ -385,6 +386,18 @@ export function getActionEffect(
   if (action.repairs === 'server') return action.loses === null ? 'none' : 'replaces node';
   // A `majority` database elects its leader itself, so no action can promote a replica with old data.
   return action.onlyReads || databases.every(({ kind }) => kind === 'majority') ? 'none' : 'unknown';
+}
+
+/** An entry under `timers`. */
+export interface FileTimer {
+  readonly name: string;
+  /** In milliseconds. */
+  readonly default: number;
+  readonly read: BashScript;
+  readonly setting: string | null;
+  /** A command that Quorate only displays. */
+  readonly restore: string | null;
+  readonly perNode: boolean;
 }
 
 /** The value of the key `application`. */

@@ -90,6 +90,9 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
       }),
     ),
     ...listApplicationScripts(recipe),
+    ...recipe.timers.flatMap(({ name, read }) =>
+      scriptIfPresent(['timers', name, 'read'], `timer ${name}`, read, { kind: 'node', user: null }),
+    ),
     ...tests.flatMap(({ title, run }, index) =>
       scriptIfPresent(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),

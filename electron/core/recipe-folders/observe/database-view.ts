@@ -37,7 +37,7 @@ export interface NodeStatusResult extends PolledNode {
  * failovers need.
  */
 export function buildFolderDatabaseView(
-  file: Pick<RecipeFile, 'databases' | 'founders'>,
+  file: Pick<RecipeFile, 'databases' | 'founders' | 'timers'>,
   database: FileDatabase,
   polledResults: readonly NodeStatusResult[],
 ): DatabaseView {
@@ -61,7 +61,7 @@ type NodeStatus = StatusLine & { readonly name: string };
 
 /** Builds a view with the replicas, and with what the recipe declares about the database. */
 function buildViewOfReplicas(
-  file: Pick<RecipeFile, 'databases' | 'founders'>,
+  file: Pick<RecipeFile, 'databases' | 'founders' | 'timers'>,
   database: FileDatabase,
   nodeResults: readonly NodeStatusResult[],
 ): DatabaseView {

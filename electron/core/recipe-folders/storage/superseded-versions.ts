@@ -64,7 +64,7 @@ export function adaptRecipeToOldImage(
   return { ...embedInStepsAndClient(currentRecipe, programs), needs: oldRecipe.needs, services, databases, data };
 }
 
-/** Embeds the helper programs in the steps that change an existing lab, and in the scripts of its test client. */
+/** Embeds the helper programs in the steps that change an existing lab, and in the scripts that trials run. */
 function embedInStepsAndClient(recipe: RecipeFile, programs: HelperPrograms): RecipeFile {
   const embed = (script: BashScript) => embedPrograms(script, programs);
   const adapt = (steps: readonly FileStep[]) => steps.map((step) => ({ ...step, run: embed(step.run) }));
@@ -75,6 +75,7 @@ function embedInStepsAndClient(recipe: RecipeFile, programs: HelperPrograms): Re
     leave: adapt(recipe.leave),
     forget: adapt(recipe.forget),
     actions: recipe.actions.map((action) => ({ ...action, steps: adapt(action.steps) })),
+    timers: recipe.timers.map((timer) => ({ ...timer, read: embed(timer.read) })),
     upgrade: upgrade && { ...upgrade, steps: adapt(upgrade.steps) },
     recoverQuorum: recoverQuorum && { ...recoverQuorum, steps: adapt(recoverQuorum.steps) },
     canary: canary && {

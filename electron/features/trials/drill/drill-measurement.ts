@@ -111,6 +111,7 @@ export class DrillMeasurement {
       restored: this.repairedAt !== null,
       ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
       remedy: getRepairCommands?.() ?? [],
+      ...(this.subject.timers && { timers: this.subject.timers }),
     };
   }
 

@@ -1,9 +1,11 @@
 import type { DrillParameters, DrillView } from '../../../../shared/model/drill.ts';
+import type { WithChangedTimers } from '../../../../shared/model/timer.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import type { DrillRequest } from '../../../core/recipes/recipe.ts';
 import { findDatabaseLeader } from '../checks/stable.ts';
 import { createTrialRecord, type OpenTrials } from '../open-trials.ts';
+import { readChangedTimers } from '../read-timers.ts';
 import type { Results } from '../results.ts';
 import { buildTrialRunPlan } from '../run-trial.ts';
 import {
@@ -42,7 +44,7 @@ export async function planDrill(
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, labName);
   await stores.openTrials.assertNoOtherTrial(labName, lab.resources);
-  return buildDrillPlan(deps, lab, options, stores);
+  return buildDrillPlan(deps, { ...lab, ...(await readChangedTimers(deps, lab)) }, options, stores);
 }
 
 /**
@@ -52,7 +54,7 @@ export async function planDrill(
  */
 export function buildDrillPlan(
   deps: RunsDeps,
-  lab: TrialLab,
+  lab: TrialLab & WithChangedTimers,
   options: DrillParameters,
   { openTrials, results }: DrillStores,
 ): RunPlan {
@@ -106,6 +108,7 @@ export function buildDrillPlan(
     // server comes back by itself.
     failoverResources: isRestartedBySupervisor ? [] : (canary.workloads?.listFailoverResources(view, target) ?? []),
     parameters: options,
+    ...(lab.timers && { timers: lab.timers }),
   };
   const record = createTrialRecord('drill', lab.resources, {
     clients: listServingNodes(lab),

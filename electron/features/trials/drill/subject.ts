@@ -1,11 +1,12 @@
 import type { DrillParameters, DrillView } from '../../../../shared/model/drill.ts';
+import type { WithChangedTimers } from '../../../../shared/model/timer.ts';
 import type { FailoverResource } from '../../../core/recipes/workloads.ts';
 
 /**
  * The fixed facts of one drill, chosen when it is planned: which lab and node it breaks, where it writes from, and what
  * the user requested.
  */
-export interface DrillSubject {
+export interface DrillSubject extends WithChangedTimers {
   readonly lab: string;
   readonly recipe: string;
   /** The method by which clients reach the servers, if the recipe has several. */

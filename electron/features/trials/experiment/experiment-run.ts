@@ -11,6 +11,7 @@ import { TrialActions, type PlanAction } from '../faults/trial-actions.ts';
 import { buildFaultGuardSteps, waitUntilSafeToEndFaults, type EndingFaults } from '../faults/guard.ts';
 import { UserDataChecker } from '../faults/user-data-checker.ts';
 import { FailoverDriver } from '../faults/failover-driver.ts';
+import { readChangedTimers } from '../read-timers.ts';
 import type { Results } from '../results.ts';
 import { runTrial, type TrialConductor } from '../run-trial.ts';
 import type { TrialStage } from '../trial-stage.ts';
@@ -97,6 +98,7 @@ export class ExperimentRun implements TrialConductor {
     });
     const applicationSteps = dependencies.application && new ApplicationSteps(stage, trial, dependencies.application);
     await stage.runSteps(this.#buildGuardSteps());
+    this.#updateProgress(await readChangedTimers(trial.deps, trial.lab));
     try {
       await runTrial(stage, trial, {
         runSchedule: () => this.#runSchedule(stage, stepRunner, applicationSteps),

@@ -1,6 +1,7 @@
 import { listLabLinks } from '../../../../shared/links/reach.ts';
 import type { ExperimentReport, ExperimentView, WriteGap } from '../../../../shared/model/experiment.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
+import type { WithChangedTimers } from '../../../../shared/model/timer.ts';
 import { checkHistory, type FinalRead } from '../checks/check-history.ts';
 import type { ResolvedExperiment } from './preview.ts';
 import type { RowReadResult } from '../clients/trial-rows.ts';
@@ -16,7 +17,7 @@ import type { Application } from '../../applications/application.ts';
 const maxPlotPoints = 600;
 
 /** How far a running experiment has progressed. */
-export interface ExperimentProgress {
+export interface ExperimentProgress extends WithChangedTimers {
   /** When the clients began to write. Null until then. */
   startedAt: Millis | null;
   /** When the clients stopped. Null until then. */
@@ -83,7 +84,8 @@ export function buildExperimentView(
     why: finalRead !== null && analysis.verdict === 'unknown' ? explainUnknownVerdict(finalRead) : null,
     complete: isScheduleComplete,
     ...(progress.sleep === undefined ? {} : { interruption: describeSuspension(progress.sleep) }),
-    faults,
+    ...(progress.timers && { timers: progress.timers }),
+    faults: trial.timeline.listSpans(startedAt ?? 0),
     writes: analysis.writes,
     lost: analysis.lost,
     gaps: analysis.gaps.map((gap) => withChecks(trial, gap, startedAt ?? 0)),

@@ -25,6 +25,7 @@ import { ConditionWaiter } from '../condition-waiter.ts';
 import { getIdleHeadline, waitForStableHeadline } from '../checks/prediction.ts';
 import { buildFaultGuardSteps } from '../faults/guard.ts';
 import { createTrialRecord, type OpenTrials } from '../open-trials.ts';
+import { readChangedTimers } from '../read-timers.ts';
 import type { Results } from '../results.ts';
 import { runTrial, buildTrialRunPlan, type TrialConductor } from '../run-trial.ts';
 import { workStep, type TrialStage } from '../trial-stage.ts';
@@ -119,6 +120,7 @@ class ProofRun implements TrialConductor {
       await refuseDuringProof(deps.engine, stage.lab);
     });
     const lab = await readLabWithWarnings(deps, stage.lab);
+    this.#updateView(await readChangedTimers(deps, lab));
     await stage.runSteps(this.#buildGuardSteps(lab));
     // The snapshot names this process as its owner, for `quorate finish` after an interruption. `notesKills` tells that
     // command that the proof records its kills, so it can undo them without a restore. `at` is the present time, and

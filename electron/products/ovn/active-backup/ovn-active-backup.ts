@@ -120,6 +120,8 @@ export const ovnActiveBackup = defineRecipe({
   actions: activeBackupActions,
   troubles: withSolutions(activeBackupTroubles, activeBackupSolutions),
   canary: activeBackupCanary,
+  // No timer starts a failover, because an administrator does.
+  listTimers: () => [],
   data: northboundData({ idleMiB: 20 }),
   createComparer: () => activeBackupReplicaComparer,
   disk: ovsdbDisk('/var/lib/ovn'),

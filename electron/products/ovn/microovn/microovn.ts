@@ -24,6 +24,7 @@ import { planMicroovnAddMember, planMicroovnRemoveMember } from './resize.ts';
 import { ovsdbRaft } from '../traits.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { createNorthboundClient } from '../client/test-client.ts';
+import { listElectionTimers } from '../timers.ts';
 import { ovnDrillWorkloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
@@ -247,6 +248,8 @@ export const microovn = defineRecipe({
   files: microovnFiles,
   troubles: withSolutions(microovnTroubles, microovnSolutions, chassisFollowsScript),
   canary,
+  // MicroOVN creates its databases with this timer.
+  listTimers: () => listElectionTimers(16_000),
   data: northboundData({ idleMiB: 60, socketPath: northboundServerPaths.socket, programPrefix: 'microovn.' }),
   observe: observeWith(
     (lab) => {

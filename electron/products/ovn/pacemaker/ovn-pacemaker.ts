@@ -20,6 +20,7 @@ import { ovsdbSync, getActiveBackupPorts } from '../traits.ts';
 import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
 import { pacemakerWarnings } from './warning-codes.ts';
 import { createNorthboundClient } from '../client/test-client.ts';
+import { listPacemakerTimers } from './timers.ts';
 import { ovnDrillWorkloads } from '../client/workloads.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { listConnectionsByProtocol } from '../connections.ts';
@@ -140,6 +141,7 @@ export const ovnPacemaker = defineRecipe({
   files: pacemakerFiles,
   troubles: withSolutions(pacemakerTroubles, pacemakerSolutions, chassisFollowsScript),
   canary,
+  listTimers: listPacemakerTimers,
   // Saves and loads the Northbound's rows. `idleMiB` is the memory that a node uses while the Northbound is empty.
   data: northboundData({ idleMiB: 190 }),
   createComparer: ({ request }) => createPacemakerComparer(request.name),

@@ -28,6 +28,7 @@ import type { OvsdbClients } from '../client/causes.ts';
 import { ovnLogs } from '../logs.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { createNorthboundClient } from '../client/test-client.ts';
+import { listElectionTimers } from '../timers.ts';
 import { ovnDrillWorkloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { listConnectionsByProtocol } from '../connections.ts';
@@ -135,6 +136,8 @@ export const ovnRaft = defineRecipe({
   files: ovnFiles,
   troubles: withSolutions(ovnRaftTroubles, ovnRaftSolutions, chassisFollowsScript),
   canary,
+  // The default of `ovsdb-tool create-cluster`.
+  listTimers: () => listElectionTimers(1000),
   data: northboundData({ idleMiB: 35 }),
   observe: observeWith(
     (lab) =>
