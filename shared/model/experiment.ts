@@ -89,7 +89,7 @@ const faultSpan = v.object({
   from: v.number(),
   /** When its last command returned, or null until then. The fault took effect between `from` and this time. */
   inPlace: nullableNumber,
-  /** When Quorate began to end the fault. Missing until then, for actions and restarts, and in older reports. */
+  /** When Quorate began to end the fault. Missing until then, for actions, and in older reports. */
   ending: v.exactOptional(v.number()),
   /** When the fault was ended. Null while it is in effect. */
   to: nullableNumber,

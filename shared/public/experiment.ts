@@ -143,7 +143,7 @@ export interface FaultSpan {
   readonly from: number;
   /** When its last command returned. The fault took effect between `from` and this time. */
   readonly inPlace: number | null;
-  /** When Quorate began to end it. Missing if it has not, and for an action or a restart. */
+  /** When Quorate began to end it. Missing if it has not, and for an action. */
   readonly ending?: number;
   /** When it was ended. Null if it was not. */
   readonly to: number | null;

@@ -10,6 +10,9 @@ const schedule = write(
   'experiment: Kill\nsteps:\n  - kill: leader\n  - failover\n  - wait: 1s\n',
 );
 
+/** Whether the server is a standby, whether it is a copy (pg_rewind removes the manifest), and its number of rows. */
+const stateQuery = `SELECT pg_is_in_recovery(), (pg_stat_file('backup_manifest', true)).size > 0, count(*) FROM orders`;
+
 describe.each(['postgres', 'openattic'])('%s', (recipe) => {
   const lab = `old-${recipe}-${process.pid}`;
   const succeed = async (...args: readonly string[]) => {
@@ -39,15 +42,15 @@ describe.each(['postgres', 'openattic'])('%s', (recipe) => {
     await outrunRetainedWal('node-1');
     const options = ['--image', await getNodeImage(lab), '--during', schedule, '-y', '--json'];
     const { stdout, stderr } = await succeed('run', lab, ...options, '--', 'cat');
-    expect(/Kill the leader.*Promote node-2/s.exec(stderr)?.[0]).not.toContain('digest');
+    expect(/\d Kill the leader.*\d Promote node-2/s.exec(stderr)?.[0]).not.toContain('digest');
     expect(stderr).toContain('so everything is copied');
     expect((JSON.parse(stdout) as ExperimentReport).left).toEqual([]);
-    expect(await query('node-1', 'SELECT pg_is_in_recovery(), count(*) FROM orders')).toBe('t|1\n');
+    expect(await query('node-1', stateQuery)).toBe('t|t|1\n');
   });
 
   test('so does the repair of a drill', long, async () => {
     await outrunRetainedWal('node-2');
     await succeed('drill', lab, '--fault', 'kill', '--restore');
-    expect(await query('node-2', 'SELECT pg_is_in_recovery(), count(*) FROM orders')).toBe('t|2\n');
+    expect(await query('node-2', stateQuery)).toBe('t|t|2\n');
   });
 });

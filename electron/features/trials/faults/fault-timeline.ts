@@ -59,9 +59,9 @@ export class FaultTimeline {
     const isAlreadyInPlace = ongoingFaults.some(({ cause }) => cause === operation);
     if (isRepair || isAlreadyInPlace) return;
     // A restart is over as soon as it completes. Every other fault lasts until another operation ends it.
-    const to = operation === 'restart' ? now : null;
+    const end = operation === 'restart' ? { ending: now, to: now } : { to: null };
     this.#entries.push({
-      span: { kind: 'node', title, nodes: [node], from: startedAt, inPlace: now, to },
+      span: { kind: 'node', title, nodes: [node], from: startedAt, inPlace: now, ...end },
       cause: operation,
     });
   }
