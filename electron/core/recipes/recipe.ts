@@ -4,8 +4,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { DrillFault } from '../../../shared/model/drill.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCommand, Step } from '../steps/step.ts';
-import type { ReplicaComparer, ReplicaDigester } from './guard/replica-comparer.ts';
+import type { NodeCommand, Operator, Step } from '../steps/step.ts';
+import type { ReplicaComparer, ReplicaDigester, ReplicaPair } from './guard/replica-comparer.ts';
 import type { AccessContext, ClientAccess } from './client-access.ts';
 import type { RecipeData } from './data/data.ts';
 import type { KnownPort } from './known-port.ts';
@@ -19,6 +19,7 @@ import type { RecipeTroubles } from './troubles/trouble.ts';
 import type { ActionRequest, JoinRequest, LabContext, RemovalRequest, NodeActionRequest } from './lab.ts';
 import type { StoredMembershipReader } from './stored-membership.ts';
 import type { DiskSpec } from './disk.ts';
+import type { ProductTimer } from './timers.ts';
 import type { ProductVersions } from './versions.ts';
 
 /**
@@ -78,6 +79,8 @@ export interface Recipe {
   createComparer?(lab: LabContext): ReplicaComparer;
   /** Finds out how the user's application reaches the cluster, for `quorate run`. @throws LabError */
   describeClientAccess?(lab: AccessContext): Promise<ClientAccess>;
+  /** Returns the timers that decide how long a failover takes in such a lab, for the reports of trials. */
+  listTimers?(request: LabRequest): readonly ProductTimer[];
   /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
   /** Present if a lab can start on an older version of the product, and be upgraded. */
@@ -276,6 +279,11 @@ export interface ManualFailover {
    * compute such a digest.
    */
   readonly digester?: ReplicaDigester;
+  /**
+   * Whether the log of `source` proves that all it has beyond `survivor` are writes of test clients. False if in doubt.
+   * With this, no digest has to be taken between a fault and the promotion.
+   */
+  readonly hasOnlyTestWrites?: (operator: Operator, pair: Pick<ReplicaPair, 'source' | 'survivor'>) => Promise<boolean>;
   /**
    * Returns the commands that make an old primary read-only, and those that undo this. The node can still be made to
    * follow another primary while it is read-only.
