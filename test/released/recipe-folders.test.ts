@@ -103,6 +103,12 @@ it.each(['etcd', 'patroni', 'valkey'])('a lab of %s from 68284824 keeps its scri
   expect(filesOf(recipe, '68284824').file.application).toEqual(written);
 });
 
+it.each(['etcd', 'patroni', 'valkey'])('a lab of %s from 68284824 is guarded against a second cluster', (recipe) => {
+  const { databases, timers } = filesOf(recipe, '68284824').file;
+  expect(databases.filter(({ stored }) => stored !== null)).toHaveLength(1);
+  expect(timers).not.toEqual([]);
+});
+
 const backend = useCompatibilityBackend('recipe-folders');
 const records = JSON.parse(readFileSync(recordingPath('19e4a0b2', 'state/recipes/recipes.json'), 'utf8')) as {
   approvals: { name: string; hash: string }[];

@@ -18,6 +18,10 @@ export const supersededVersionHashes: readonly string[] = [
   '05beed44abbd662a244a443721d97b4aedd148a642a7789c9afc1b4919f20365',
   '287d488f5f0bb180a7ab03a42b72bb08afd2922154a52d95c8d4422487979315',
   '239f687cfdf5d1c74ae646848dcc02e55325c8f1dad11f443f1501b9afd93680',
+  // etcd, patroni and valkey as of commit 68284824
+  '6c6150d0f07936a688313447415ba3dd1e6490750d1ea55d81a786c5e62e7d70',
+  '7df8ec02077fc0df0968e4518d63944bf0461723b67312e6c8668380c90062e7',
+  'e653f6e3cd8ef0d311dfc011697529babbaad67b3603bd74111cc537cc631664',
 ];
 
 /** The source texts of helper programs, by file name. */
