@@ -133,6 +133,12 @@ it('asks once for repeated requests, and closes the question when the session en
   expect([app.questions.length, app.did]).toEqual([1, ['end', 'exit']]);
 });
 
+it('does not act on an answer that arrives after the session has ended', async () => {
+  const { app, flow } = open(['roll-back'], [upgrade], ['a']);
+  await Promise.all([flow.request(), flow.quitUnattended()]);
+  expect(app.did).toEqual(['end', 'exit']);
+});
+
 it("offers to stop neither stopped labs nor other people's", () => {
   const buildLab = (name: string, state: 'running' | 'stopped', isYou: boolean) => ({
     name,

@@ -72,6 +72,13 @@ it("tells a manager's second primary as its reaction to a disconnected one", () 
   ]);
 });
 
+it('does not take a later election for the failover of a leader that the fault has not hit', () => {
+  const lab = buildLab([], buildViewWithLinkFaults([raft], partitionFaults([2], [3])));
+  const link = [did(10, 'partition')];
+  expect(build(lab, [opened(0), leads(1, 'node-2'), leads(26, 'node-3')], link).failoverMs).toBe(16_000);
+  expect(build(lab, [...before, leads(100, 'node-2'), leads(200, 'node-3')], link).failoverMs).toBeNull();
+});
+
 it('keeps the outage when a shorter one follows it', () => {
   const [outage, blip] = [
     { from: at(10), to: at(27) },

@@ -88,6 +88,17 @@ describe('identities', () => {
     ]);
   });
 
+  it('does not take a server of another cluster for a clone, although its id is that of a member', () => {
+    const findings = check([change(healthy, [3], () => ({ serverId: '0002', foreign: true }))]);
+    expect(findings.filter((finding) => finding.startsWith('member/duplicate'))).toEqual([]);
+  });
+
+  it('does not check a member that is still joining', () => {
+    const member = { ...observed, name: 'far', address: '172.28.31.130:8443', role: 'spare', status: null };
+    expect(check([], { members: [member] })).toEqual([expect.stringContaining('member/unknown')]);
+    expect(check([], { members: [{ ...member, joining: true }] })).toEqual([]);
+  });
+
   it("notes a server that is listed at another address than its node's", () => {
     const listedAt = (address: string) =>
       change(healthy, [1, 2, 3], ({ servers }) => ({

@@ -33,6 +33,7 @@ const workspaceOn = (node: string) =>
     node,
     folder: '/data',
     scriptCommand: (...words: string[]) => words,
+    unpackCommand: () => ['unpack'],
     streamScriptOutput: () => [],
     uploadInput: ignore,
   }) as unknown as DataWorkspace;
@@ -84,6 +85,34 @@ it.for([
   await expect(run()).rejects.toThrow(error);
   expect(load.rollBack('node-1').map(({ id }) => id)).toEqual(rollback);
 });
+
+it.for(['verify', 'stage'])(
+  'fails a rollback whose script `%s` reports lost data, and loads nothing',
+  async (script) => {
+    const load = await plan({ ...onWriter, prepare: 'stage' });
+    const runAll = async (steps: ReturnType<typeof load.rollBack>, operator: Operator) => {
+      for (const step of steps) if (step.kind === 'procedure') await step.run(operator, task);
+    };
+    await runAll([...load.prepare, ...load.replace], operatorWith(0));
+    const commands: string[] = [];
+    const reporting = (line: string) =>
+      ({
+        attempt: async ({ words }: NodeCommand) => {
+          const command = JSON.stringify(words);
+          commands.push(command);
+          return { exitCode: 0, stdout: command.includes(script) ? line : '', stderr: '' };
+        },
+      }) as unknown as Operator;
+    const hasLoaded = () => commands.some((command) => command.includes(onWriter.load));
+
+    await expect(runAll(load.rollBack('node-1'), reporting('loss backup:3: a row is rejected\n'))).rejects.toThrow(
+      'The earlier data could not be loaded completely: a row is rejected',
+    );
+    expect(hasLoaded()).toBe(false);
+    await runAll(load.rollBack('node-1'), reporting('error backup:3: a comment is rejected\n'));
+    expect(hasLoaded()).toBe(true);
+  },
+);
 
 it.for<Partial<NodeView>>([{ cut: true }, { state: 'paused' }, { state: 'stopped' }])(
   'refuses a member with %o at the check and at the load, if all members have to switch',
