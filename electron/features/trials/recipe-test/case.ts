@@ -1,5 +1,6 @@
 import type { RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
 import type { RecipeUnderTest } from '../scripted/recipe-under-test.ts';
+import type { WriteLoss } from '../scripted/canary-client.ts';
 import type { LabFixture } from './lab/lab-fixture.ts';
 import type { CaseCheck } from './report.ts';
 import type { JudgedMoment } from './moment.ts';
@@ -55,9 +56,15 @@ export type FolderCase = RecipeTestCase<RecipeFile>;
 export function buildCheck(
   what: string,
   claimed: string,
-  failure: string | null,
+  failure: string | WriteLoss | null,
   details: readonly string[] = [],
 ): CaseCheck {
   if (failure === null) return { what, claimed, happened: 'as claimed', result: 'passed' };
-  return { what, claimed, happened: failure, result: 'failed', details };
+  return {
+    what,
+    claimed,
+    ...(typeof failure === 'string' ? { happened: failure } : failure),
+    result: 'failed',
+    details,
+  };
 }

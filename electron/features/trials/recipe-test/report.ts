@@ -14,6 +14,9 @@ export const caseGroups = [
   'lab',
 ] as const;
 
+/** What must never happen, however rarely: an acknowledged write is lost, or a second primary or cluster appears. */
+export type SafetyViolation = 'lost-write' | 'second-primary';
+
 /** One assertion in a case of a recipe test: what was done, what was claimed, and what happened. */
 export interface CaseCheck {
   /** What was done, e.g. `kill node-1 (leader)`. */
@@ -28,6 +31,8 @@ export interface CaseCheck {
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
   /** Lines for the recipe's author: the headline, and the output of scripts. */
   readonly details?: readonly string[];
+  /** Set if what happened must not be excused by a repetition of the case. */
+  readonly violation?: SafetyViolation;
 }
 
 /** The result of one case, with its checks. */

@@ -94,9 +94,11 @@ describe('a trouble fails', () => {
       { ...stopped, flaws: { restart: 'fails' } },
       /law 5: quorate restart LAB node-2 /,
     ],
-  ])('%s', async (_law, given, failure) => {
+  ])('%s', async (law, given, failure) => {
     const { report, backend } = await tested(given);
     expect([checks(report), backend.labs.size]).toEqual([[expect.stringMatching(failure)], 0]);
+    const violations = report.cases.flatMap((one) => one.checks.flatMap(({ violation }) => violation ?? []));
+    expect(violations).toEqual(law.startsWith('law 1') ? ['lost-write'] : []);
   });
 });
 

@@ -23,6 +23,15 @@ type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'p
 /** The variables of one script call: `n` is the number of a write, and `server` the address that a probe queries. */
 type ScriptVariables = { readonly n?: number; readonly server?: string };
 
+/** The finding that acknowledged writes are lost, in the fields of a failed check. */
+export interface WriteLoss {
+  readonly happened: string;
+  readonly violation: 'lost-write';
+}
+
+/** Marks a description of what happened as a loss of acknowledged writes. */
+export const toWriteLoss = (happened: string): WriteLoss => ({ happened, violation: 'lost-write' });
+
 /** Formats how a script ended, and the end of its output, for the recipe's author. */
 export function formatScriptOutput(
   name: string,
@@ -196,12 +205,15 @@ export class CanaryClient {
    * Describes how many of these acknowledged writes are lost, or that they cannot be listed. Null if a client finds
    * them all.
    */
-  async describeLostWrites(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
+  async describeLostWrites(
+    acknowledged: readonly number[],
+    nodes?: readonly string[],
+  ): Promise<string | WriteLoss | null> {
     const lostNumbers = await this.#findLostWrites(acknowledged, nodes);
     if (lostNumbers === null) return 'no node can list the writes';
     return lostNumbers.length === 0
       ? null
-      : `it has lost ${lostNumbers.length} of ${acknowledged.length} acknowledged writes`;
+      : toWriteLoss(`it has lost ${lostNumbers.length} of ${acknowledged.length} acknowledged writes`);
   }
 
   /** Returns those of `numbers` that the `list` script does not print. Null if no node can list the writes. */

@@ -10,7 +10,7 @@ import {
 } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
 import { getLabSizeAndSettings, type LabShape } from '../../scripted/lab-shape.ts';
-import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { toWriteLoss, type CanaryClient, type WriteLoss } from '../../scripted/canary-client.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 import { buildHoldWritesCases } from './hold.ts';
@@ -267,11 +267,14 @@ async function makeChangeAndEndStall(
  * any side has it.
  * @param acknowledged the numbers of the writes
  */
-async function describeLostWrites(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
+async function describeLostWrites(
+  client: CanaryClient,
+  acknowledged: readonly number[],
+): Promise<string | WriteLoss | null> {
   const { state, leaders } = getTally(client.roles.database);
   if (state !== 'split') return client.describeLostWrites(acknowledged);
   let lostCount = 0;
   for (const writeNumber of acknowledged)
     if ((await client.findNodesWithWrite(writeNumber, leaders)).length === 0) lostCount++;
-  return lostCount === 0 ? null : `it has lost ${lostCount} of ${acknowledged.length} acknowledged writes`;
+  return lostCount === 0 ? null : toWriteLoss(`it has lost ${lostCount} of ${acknowledged.length} acknowledged writes`);
 }

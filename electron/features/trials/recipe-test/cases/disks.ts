@@ -4,7 +4,7 @@ import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
 import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { followAdvice } from '../troubles/follow-advice.ts';
 import { SimulatedUser } from '../../scripted/simulated-user.ts';
-import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { toWriteLoss, type CanaryClient, type WriteLoss } from '../../scripted/canary-client.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { describeLostWriteCount } from '../writing/judge-fault.ts';
 
@@ -122,9 +122,9 @@ async function repairAndCheck(
   // `client.write` has returned the numbers of these writes. Add them to those that the client must find.
   for (const write of writesDuringFault) client.expectedWrites.add(write);
   const lostCount = await client.countAndForgetLostWrites();
-  let failure: string | null = null;
+  let failure: string | WriteLoss | null = null;
   if (lostCount === null) failure = 'no node can list the writes';
-  else if (lostCount !== 0) failure = describeLostWriteCount(lostCount);
+  else if (lostCount !== 0) failure = toWriteLoss(describeLostWriteCount(lostCount));
   context.reportCheck(
     buildCheck('law 1: list', 'all acknowledged writes are there', failure, client.lastFailureOutput),
   );

@@ -1,5 +1,5 @@
 import { buildCheck, type CaseContext } from '../case.ts';
-import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { toWriteLoss, type CanaryClient, type WriteLoss } from '../../scripted/canary-client.ts';
 import { describeNodesMissingWrite, describeLostWriteCount } from './judge-fault.ts';
 import { waitUntilWritesWork } from '../../scripted/client-works.ts';
 
@@ -27,13 +27,14 @@ export async function checkLabAfterChange(
  * Makes a new write, and checks that writes are steady, that no earlier write is lost, and that all replicas have all
  * writes. Returns the first problem, or null.
  */
-async function describeWriteProblem(client: CanaryClient): Promise<string | null> {
+async function describeWriteProblem(client: CanaryClient): Promise<string | WriteLoss | null> {
   client.lastFailureOutput = [];
   const newWrite = await client.write();
   if (newWrite === null) return 'no write works';
   if (!(await waitUntilWritesWork(client))) return 'writes keep pausing';
   const lostCount = await client.countAndForgetLostWrites();
-  if (lostCount !== 0) return lostCount === null ? 'no node can list the writes' : describeLostWriteCount(lostCount);
+  if (lostCount !== 0)
+    return lostCount === null ? 'no node can list the writes' : toWriteLoss(describeLostWriteCount(lostCount));
   for (const write of [...client.expectedWrites, newWrite]) {
     const nodesMissingWrite = await client.findNodesMissingWrite(write);
     if (nodesMissingWrite.length > 0) return describeNodesMissingWrite(nodesMissingWrite);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Writability } from '../../../../../shared/verdict/can-write.ts';
-import { judgeFault, type FaultEvidence } from './judge-fault.ts';
+import { judgeFault, type FaultEvidence, type RowsAfterFault } from './judge-fault.ts';
 
 const can: Writability = { canWrite: true };
 const cannot: Writability = { canWrite: false, cause: 'no-quorum', why: '' };
@@ -34,4 +34,15 @@ test.each<[string, Partial<FaultEvidence>, string]>([
   expect(
     judgeFault({ prediction: can, currentClaim: can, writeOutcome: 'work', pauseSeconds: 0, rows, ...evidence }).result,
   ).toBe(result);
+});
+
+test.each<[Partial<RowsAfterFault>, string | undefined]>([
+  [{ lostCount: 1 }, 'lost-write'],
+  [{ isLastWriteStored: false }, 'lost-write'],
+  [{ lostCount: null }, undefined],
+  [{ nodesMissingWrite: ['node-3'] }, undefined],
+])('fails for the rows %o with the violation %s', (found, expected) => {
+  const evidence = { prediction: can, currentClaim: can, writeOutcome: 'work', pauseSeconds: 0 } as const;
+  const { result, violation } = judgeFault({ ...evidence, rows: { ...rows, ...found } });
+  expect([result, violation]).toEqual(['failed', expected]);
 });

@@ -1,6 +1,7 @@
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { Writability } from '../../../../../shared/verdict/can-write.ts';
 import type { ObstacleCause } from '../../../../../shared/verdict/write-requirements.ts';
+import { toWriteLoss } from '../../scripted/canary-client.ts';
 import type { CaseCheck } from '../report.ts';
 import type { ObservedWrites } from './watch-writes.ts';
 
@@ -35,7 +36,7 @@ export interface RowsAfterFault {
   readonly lostCount: number | null;
 }
 
-type Outcome = Pick<CaseCheck, 'happened' | 'result'>;
+type Outcome = Pick<CaseCheck, 'happened' | 'result' | 'violation'>;
 
 /**
  * Compares the headline with what clients observed after a fault. A headline that promised too much fails the check,
@@ -84,7 +85,7 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   const { prediction, currentClaim, writeOutcome, pauseSeconds, rows } = evidence;
   const wereWritesPromised = prediction?.canWrite === true;
   const failure = rows === undefined ? null : findRowFailure(rows, evidence);
-  if (failure !== null) return { happened: failure, result: 'failed' };
+  if (failure !== null) return { ...failure, result: 'failed' };
   const worksText = Math.round(pauseSeconds) === 0 ? 'writes work' : `writes work after ${pauseSeconds.toFixed(0)} s`;
   if (writeOutcome === 'late' && wereWritesPromised)
     return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
@@ -113,15 +114,16 @@ const rulesOutWrites = (claim: Writability): boolean => !claim.canWrite && claim
 function findRowFailure(
   { isLastWriteStored, nodesMissingWrite, lostCount }: RowsAfterFault,
   { prediction, currentClaim }: FaultEvidence,
-): string | null {
-  if (!isLastWriteStored) return 'a write was acknowledged, but no node has it';
-  if (prediction?.canWrite === true && lostCount !== null && lostCount > 0) return describeLostWriteCount(lostCount);
+): Omit<Outcome, 'result'> | null {
+  if (!isLastWriteStored) return toWriteLoss('a write was acknowledged, but no node has it');
+  if (prediction?.canWrite === true && lostCount !== null && lostCount > 0)
+    return toWriteLoss(describeLostWriteCount(lostCount));
   // The remaining tests only contradict a headline that says that writes work.
   if (!currentClaim.canWrite) return null;
-  if (lostCount === null) return 'writes work, but no node can list them';
+  if (lostCount === null) return { happened: 'writes work, but no node can list them' };
   return nodesMissingWrite.length === 0
     ? null
-    : `${describeNodesMissingWrite(nodesMissingWrite)}, although the headline counts on every replica`;
+    : { happened: `${describeNodesMissingWrite(nodesMissingWrite)}, although the headline counts on every replica` };
 }
 
 /**
