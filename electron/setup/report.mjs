@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 
 /**
- * @typedef {{ name: string; text: string }} Failure
+ * @typedef {{ name: string; text: string; violation?: string }} Failure `violation`: the mark of a lost write or a
+ *   second primary (`test/runner/safety.ts`)
  * @typedef {object} FileResult the result of a test file
  * @property {string} file an absolute path
  * @property {number} seconds

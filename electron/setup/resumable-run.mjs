@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildJournalEntry, hasPassed, hashSources } from './journal.mjs';
+import { buildJournalEntry, hasPassed, hashSources, listViolations } from './journal.mjs';
 import { parseScriptOptions } from './options.mjs';
 import { say } from './say.mjs';
 import { root } from './setup.mjs';
@@ -46,5 +46,7 @@ export async function runResumable(commandName, suites, args) {
   const pendingSuites = suites.map((suite) => ({ ...suite, files: suite.files?.filter(isPending) }));
   await runTests(pendingSuites, args, 'part');
   if (process.exitCode === 0) rmSync(journalPath, { force: true });
+  else if (listViolations().length > 0)
+    say('A lost write or a second primary fails every repetition of this command, until the sources change.');
   else say('The same command continues with what has not passed.');
 }

@@ -2,6 +2,13 @@
 const firstLine = (text) => text.split('\n', 1)[0];
 
 /**
+ * Whether a test file gets a second run. A lost write or a second primary may be rare, so a pass would prove nothing.
+ * @param {import('./report.mjs').FileResult} result
+ */
+export const deservesSecondRun = ({ failures }) =>
+  failures.length > 0 && failures.every(({ violation }) => violation === undefined);
+
+/**
  * Merges the rerun of one failed test file into its suite's report. The second run's result counts. Failures that
  * occurred only in the first run are recorded as flaky.
  * @param {import('./report.mjs').Report} firstReport
@@ -28,10 +35,10 @@ export function withSecondRun(firstReport, file, secondReport) {
       ),
     };
   }
-  const failures = secondResult.failures.map(({ name, text }) => {
+  const failures = secondResult.failures.map(({ name, text, ...mark }) => {
     const firstFailure = firstResult.failures.find((failure) => failure.name === name);
     const failedDifferently = firstFailure !== undefined && firstLine(firstFailure.text) !== firstLine(text);
-    return { name, text: failedDifferently ? `${text}\n\nThe first time:\n${firstFailure.text}` : text };
+    return { ...mark, name, text: failedDifferently ? `${text}\n\nThe first time:\n${firstFailure.text}` : text };
   });
   const flakyFailures = firstResult.failures.filter(
     ({ name }) => !secondResult.failures.some((failure) => failure.name === name),

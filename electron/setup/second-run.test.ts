@@ -4,13 +4,15 @@ import { expect, it } from 'vitest';
 interface Failure {
   readonly name: string;
   readonly text: string;
+  readonly violation?: string;
 }
 interface Report {
   readonly files: readonly object[];
   readonly outside: readonly Failure[];
 }
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
-const { withSecondRun } = (await import(join(import.meta.dirname, 'second-run.mjs'))) as {
+const { deservesSecondRun, withSecondRun } = (await import(join(import.meta.dirname, 'second-run.mjs'))) as {
+  deservesSecondRun(result: object): boolean;
   withSecondRun(first: Report, file: string, second: Report): Report;
 };
 
@@ -58,4 +60,13 @@ it('a second run without tests, or with a failure outside of them, does not repl
   expect(withSecondRun(first, 'raft', { ...report(file('raft', 5)), outside })).toEqual(failed('The build failed.'));
   expect(withSecondRun(first, 'raft', report())).toEqual(failed('It ran no test.'));
   expect(withSecondRun(first, 'raft', report(file('raft', 0)))).toEqual(failed('It ran no test.'));
+});
+
+it('a file with a lost write gets no second run, and one that loses a write in its second run keeps the mark', () => {
+  const lost = { name: 'keeps', text: 'Error: any words', violation: 'lost-write' };
+  const results = [other, file('raft', 4, late), file('raft', 3, late, lost)];
+  expect(results.map(deservesSecondRun)).toEqual([false, true, false]);
+  expect(withSecondRun(report(file('raft', 4, late)), 'raft', report(file('raft', 4, lost)))).toEqual(
+    report({ ...file('raft', 4, lost), once: [late] }),
+  );
 });

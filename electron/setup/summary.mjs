@@ -41,6 +41,23 @@ export function buildSummary(results, root) {
   };
 }
 
+/**
+ * Turns the violations of safety that a resumed run has inherited into failures of its own.
+ * @param {ReturnType<typeof import('./journal.mjs').listViolations>} violations
+ * @param {string} root
+ * @returns {Result}
+ */
+export const toEarlierResult = (violations, root) => ({
+  suite: 'earlier in this run',
+  report: {
+    files: [],
+    outside: violations.map(({ file, name, ...failure }) => ({
+      ...failure,
+      name: `${relative(root, file)} › ${name}`,
+    })),
+  },
+});
+
 /** Counts the passed, failed and skipped tests and checks of several suites. @param {readonly Result[]} results */
 export function countTestResults(results) {
   const total = { passed: 0, failed: 0, skipped: 0 };
@@ -67,5 +84,5 @@ function describeSkips({ file, skips = [] }) {
   });
 }
 
-const describeFailure = (fileOrSuite, { name, text }) =>
-  `${fileOrSuite} › ${name}\n${text.split('\n').slice(0, maxFailureLines).join('\n')}\n`;
+const describeFailure = (fileOrSuite, { name, text, violation }) =>
+  `${fileOrSuite} › ${name}${violation === undefined ? '' : ` [${violation}: no retry excuses this]`}\n${text.split('\n').slice(0, maxFailureLines).join('\n')}\n`;

@@ -4,13 +4,13 @@ import { basename, join } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { stopAll, runGroup } from './group.mjs';
 import { exitOnSetupError, say } from './say.mjs';
-import { withSecondRun } from './second-run.mjs';
+import { deservesSecondRun, withSecondRun } from './second-run.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 import { testOutputFolder } from './suites.mjs';
-import { buildSummary, countTestResults, describeCounts } from './summary.mjs';
+import { buildSummary, countTestResults, describeCounts, toEarlierResult } from './summary.mjs';
 import { choose, joinQueues, listSuiteNames, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
-import { buildJournalEntry, recordJournalPass } from './journal.mjs';
+import { appendToJournal, buildJournalEntry, listViolations } from './journal.mjs';
 
 /**
  * Builds the report of a check, such as a linter, which has no test files. It counts as one test. `outside` lists the
@@ -30,7 +30,8 @@ const isCheck = (suite) => suite.beside;
  * them even if one fails, prints the summary and sets the exit code.
  * - Test suites run one at a time. A suite that needs no node images does not wait for the images to be built.
  * - Checks such as linters run in parallel with the test suites.
- * - At the end, each failed file of a suite with `retry` runs once more.
+ * - At the end, each failed file of a suite with `retry` runs once more, unless it has violated safety.
+ * - The violations in the journal of an earlier call fail this one too.
  * @param {readonly import('./suites.mjs').Suite[]} availableSuites
  * @param {readonly string[]} args the user's arguments
  * @param {'suite' | 'part'} noun what the arguments name, for error messages
@@ -45,6 +46,7 @@ export async function runTests(availableSuites, args, noun) {
     );
     process.exit(2);
   }
+  const earlierViolations = listViolations();
   const needs = needsOf(suitesToRun);
   await setUp({ packages: needs.packages, engine: 'docker' }).catch(exitOnSetupError);
   rmSync(testOutputFolder, { recursive: true, force: true });
@@ -90,7 +92,7 @@ export async function runTests(availableSuites, args, noun) {
   await retryFailedFiles(resultsBySuite, () => pendingStop !== null);
 
   await pendingStop;
-  const results = [...resultsBySuite.values()];
+  const results = [...resultsBySuite.values(), toEarlierResult(earlierViolations, root)];
   const buildError = await imageBuildError;
   if (buildError && !pendingStop)
     results.push({
@@ -112,8 +114,8 @@ export async function runTests(availableSuites, args, noun) {
  */
 async function retryFailedFiles(resultsBySuite, isStopped) {
   for (const [suite, result] of resultsBySuite) {
-    for (const { file, failed: failedCount } of result.report.files) {
-      if (isStopped() || failedCount === 0 || !suite.retry) continue;
+    for (const { file } of result.report.files.filter(deservesSecondRun)) {
+      if (isStopped() || !suite.retry) continue;
       const retryResult = await runSuite(suite, `retry ${basename(file)}`, file);
       if (retryResult) result.report = withSecondRun(result.report, file, retryResult.report);
     }
@@ -179,7 +181,7 @@ async function runSuite(suite, label, fileToRetry) {
   // The journal lists the files that have passed, so that an interrupted long test run can resume without them.
   const hasFailedOutsideFiles = result.report.outside.length > 0;
   for (const { file, failed: failedCount } of result.report.files)
-    if (failedCount === 0 && !hasFailedOutsideFiles) recordJournalPass(buildJournalEntry(file));
+    if (failedCount === 0 && !hasFailedOutsideFiles) appendToJournal(buildJournalEntry(file));
   say(`${label}: ${describeCounts(countTestResults([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   return result;
 }

@@ -1,6 +1,7 @@
 import { expect, freshName, test, useApp } from './app.ts';
 import { LabPage } from './lab-page.ts';
 import { leaderOf, repairLab } from './runs.ts';
+import { expectNoLostWrite } from './expect-no-loss.ts';
 
 const app = useApp();
 let name = '';
@@ -24,7 +25,7 @@ test('a drill that kills the leader shows the election, the failed writes and th
   const next = await leaderOf(app.client, name, 'nb');
   await expect(panel.locator('li').filter({ hasText: `${next} leads` })).toBeVisible();
   await expect(panel.locator('li').filter({ hasText: 'First good write' })).toBeVisible();
-  await expect(panel).toContainText(/Lost\s*none/);
+  await expectNoLostWrite(panel);
   await expect(panel.getByRole('button', { name: 'Show in Results' })).toBeVisible();
   await expect(lab.node(leader)).toHaveAccessibleName(new RegExp(`^${leader}, killed`));
   await expect(lab.recorder).toContainText('OVN Northbound writes');

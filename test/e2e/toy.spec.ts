@@ -3,6 +3,7 @@ import { expect, loaded, test } from './app.ts';
 import { root, startBackend, type Backend } from './backend.ts';
 import { objectsOf, sweep } from './docker.ts';
 import { LabPage } from './lab-page.ts';
+import { expectNoLostWrite } from './expect-no-loss.ts';
 
 let backend: Backend;
 let name = '';
@@ -41,7 +42,7 @@ test('a product in one folder gets deploy, verdict, canvas, logs and a drill @br
 
   await lab.drill('node-1', false);
   const panel = page.getByRole('complementary', { name: 'Drill: kill node-1' });
-  await expect(panel).toContainText(/Lost\s*none/, { timeout: 60_000 });
+  await expectNoLostWrite(panel, 60_000);
   await expect(panel).toContainText('without an acknowledged write');
   await expect(panel.locator('li').filter({ hasText: 'node-2 leads' })).toBeVisible();
   await expect(lab.verdict).toHaveText('Cannot lose another node');

@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Reporter, TestCase, TestError, TestResult } from '@playwright/test/reporter';
+import { recordViolations } from '../../electron/setup/journal.mjs';
+import { violationAnnotation } from './safety.ts';
 
 interface FileResult {
   file: string;
@@ -8,7 +10,7 @@ interface FileResult {
   failed: number;
   skipped: number;
   skips: { name: string; reason: string }[];
-  failures: { name: string; text: string }[];
+  failures: { name: string; text: string; violation: string | undefined }[];
 }
 
 /**
@@ -46,7 +48,10 @@ export default class PageReport implements Reporter {
     } else if (test.outcome() === 'expected') fileResult.passed++;
     else {
       fileResult.failed++;
-      fileResult.failures.push({ name, text: formatErrors(result.errors) });
+      const violation = result.annotations.find(({ type }) => type === violationAnnotation)?.description;
+      const failure = { name, text: formatErrors(result.errors), violation };
+      fileResult.failures.push(failure);
+      recordViolations(file, [failure]);
     }
   }
 

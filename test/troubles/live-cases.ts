@@ -11,6 +11,8 @@ import type { CaseResult } from '../../electron/features/trials/recipe-test/repo
 import { runCase } from '../../electron/features/trials/recipe-test/run-case.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { buildCli, testStateEnvironment } from '../engine/quorate.ts';
+import { hasSecondPrimary } from '../engine/expect-safe.ts';
+import { markViolation, type SafetyViolation } from '../runner/safety.ts';
 import { isOneIn, sampleSeed } from '../runner/sample.ts';
 import { isInSample } from './case-sample.ts';
 import { recordMoment } from './recorder.ts';
@@ -71,17 +73,33 @@ export function useCaseRunner({ recipe, recipeUnderTest, file }: RecipeSubject) 
       reportProgress: () => undefined,
     };
     const { caseResult, error } = await runCase(testCase, context, signal);
-    if (usesUpLab || caseResult.result === 'failed' || error !== undefined) await bench.destroyLab();
-    if (error !== undefined) throw error;
-    return { ended: caseResult, moments };
+    const hasFailed = caseResult.result === 'failed' || error !== undefined;
+    const isSplit = hasFailed && hasSecondPrimary(bench.lab?.view);
+    if (usesUpLab || hasFailed) await bench.destroyLab();
+    const ended = isSplit ? withSecondPrimary(caseResult) : caseResult;
+    if (error === undefined) return { ended, moments };
+    const violation = findCaseViolation(ended) ?? (isSplit ? 'second-primary' : undefined);
+    throw violation === undefined ? error : markViolation(violation, error);
   };
 }
+
+/** Marks the failed checks of a case that has ended with a second primary. */
+const withSecondPrimary = (ended: CaseResult): CaseResult => ({
+  ...ended,
+  checks: ended.checks.map((check) => (check.result === 'failed' ? { violation: 'second-primary', ...check } : check)),
+});
+
+/** Returns the violation of safety that has failed a case, if any. */
+export const findCaseViolation = ({ checks }: CaseResult): SafetyViolation | undefined =>
+  checks.find(({ result, violation }) => result === 'failed' && violation !== undefined)?.violation;
 
 /** Fails the test with the report of `quorate recipe test` if the case failed. */
 export function expectNoFailure(ended: CaseResult): void {
   const report = formatTestCaseResult(ended).join('\n');
   // Print the report at once: Vitest only prints failures at the end of the run, which can be hours away.
   if (ended.result === 'failed' || ended.result === 'warning') console.info(report);
+  const violation = findCaseViolation(ended);
+  if (violation !== undefined) throw markViolation(violation, new Error(report));
   if (ended.result === 'failed') expect.fail(report);
 }
 
