@@ -11,6 +11,7 @@ import { findUnmetRecipeHealth } from '../engine/recipe-health.ts';
 import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
+import { expectWrites } from '../engine/expect-safe.ts';
 
 /** A lab whose backend is killed repeatedly. The test checks it with the command line, and directly in the engine. */
 export class KillLab {
@@ -112,7 +113,7 @@ export class KillLab {
   async expectAsSaved(): Promise<void> {
     for (const node of await this.nodes()) {
       const rows = await retryInNode(this.name, node, getRowCommands(this.recipe.info.kind).read);
-      expect(rows.match(/earlier|later/g), node).toEqual(['earlier']);
+      expectWrites(rows.match(/earlier|later/g), node).toEqual(['earlier']);
     }
   }
 

@@ -4,6 +4,7 @@ import type { LogLine } from '../../shared/model/logs.ts';
 import { quorateJson, inspectWithCli, quorate, startQuorate } from '../engine/quorate.ts';
 import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
+import { markIfSplit } from '../engine/expect-safe.ts';
 
 /** A lab to test on an engine target other than the container engine. */
 export interface EngineTargetLab {
@@ -28,7 +29,9 @@ export function waitForInspectedView(lab: string, isExpected: (view: LabView) =>
     async () => (isExpected((last = await inspectWithCli(lab))) ? last : null),
     () => ({ state: last?.state, warnings: last?.warnings, entities: last?.entities }),
     120_000,
-  );
+  ).catch((error: unknown) => {
+    throw markIfSplit(error, last);
+  });
 }
 
 /**

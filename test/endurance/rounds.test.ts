@@ -8,6 +8,7 @@ import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { until } from '../engine/until.ts';
+import { expectWrites } from '../engine/expect-safe.ts';
 
 /**
  * One backend deploys and destroys this lab again and again, as in an app that stays open all day. Nothing may be left
@@ -109,7 +110,7 @@ it.each(recipes)(
     await round(recipe, fewest);
     const [before, files] = [await kept(), await openFiles()];
     for (let count = 1; count <= rounds; count++) await round(recipe, count % 10 === 0 ? most : fewest);
-    expect(await kept()).toEqual(before);
+    expectWrites(await kept()).toEqual(before);
     let now = files;
     await until(
       async () => ((now = await openFiles()).sockets <= files.sockets && now.others <= files.others) || null,

@@ -6,6 +6,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
+import { waitForLab } from './expect-safe.ts';
 
 /** The nodes that are active for a database, the backups that follow, and the database's quorum state. */
 export interface ActiveBackupRoles {
@@ -35,8 +36,7 @@ export async function openManualFailoverLab(name: string, recipe: Recipe): Promi
   const open = await openLab(name, recipe.image, new Map([[recipe.info.kind, recipe]]));
   const { engine, labs } = open;
   const inspect = () => labs.inspect(name, { timeoutMs: 60_000 });
-  const waitFor = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
-    labs.waitFor(name, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
+  const waitFor = (unmet: (view: LabView) => string | null, timeout = 60_000) => waitForLab(labs, name, unmet, timeout);
   return {
     open,
     inspect,

@@ -6,6 +6,7 @@ import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
 import { deployLabWithFiles } from './lab-with-files.ts';
 import { quorateOk } from './operated-lab.ts';
 import { buildCli, startQuorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -49,7 +50,7 @@ test.for([
   await quorateOk('start', lab.name, 'node-1');
   await lab.green();
   for (const node of ['node-1', 'node-2', 'node-3']) {
-    expect(await lab.read(node, one.count), node).toBe('1');
+    expectWrites(await lab.read(node, one.count), node).toBe('1');
     if (one.recipe === 'valkey')
       expect(await lab.run(node, 'valkey-cli -p 26379 SENTINEL PRIMARY lab')).toContain('after-milliseconds\n3000\n');
   }

@@ -12,6 +12,7 @@ import type { DrillWitness } from './drill-witness.ts';
 import { quorateJson, buildCli, cli } from './quorate.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** Drills on a real cluster. Their times are compared with those of a witness that shares no code with them. */
 const name = 'drill-see';
@@ -101,7 +102,7 @@ test('a drill that kills the leader agrees with a witness, finds every acknowled
     restored: true,
   });
   expectDrillMatchesWitness(drill, seen);
-  expect(drill.writes.lost).toEqual([]);
+  expectWrites(drill.writes.lost).toEqual([]);
   expect(drill.writes.failed).toBeGreaterThan(0);
   expect(drill.writes.attempted).toBe(drill.canary.ticks.length);
   // A write cannot succeed before there is a leader.
@@ -120,7 +121,7 @@ test('a drill that pauses the leader agrees with a witness, and the leader refus
     fault: 'pause',
     restore: false,
   });
-  expect(drill.writes.lost).toEqual([]);
+  expectWrites(drill.writes.lost).toEqual([]);
   await repairAll();
   await catchesUp(led);
   expect(await canaryRows(drill.canary.from)).toBe('');
@@ -173,6 +174,7 @@ test('a drill works over TLS with MicroOVN, where the killed server restarts by 
     await other.done(other.runs.deploy({ recipe: 'microovn', name: other.name, settings: { electionTimer: 1000 } }));
     const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
     const { drill } = await other.done(other.trials.startDrill(other.name, asked));
+    expectWrites(drill?.writes.lost ?? []).toEqual([]);
     expect(drill).toMatchObject({ recipe: 'microovn', outcome: 'recovered', left: null, writes: { lost: [] } });
     expect(drill?.laps.map(({ id }) => id)).toEqual(
       expect.arrayContaining(['broken', 'closed', 'leader', 'first-write']),

@@ -3,6 +3,7 @@ import type { DrillView } from '../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { quorateJson, buildCli, inspectWithCli, quorate, startQuorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** What each kind of replication loses at a partition, through the command line. */
 beforeAll(buildCli, 300_000);
@@ -68,6 +69,7 @@ function expectSplitBrain({ exitCode, verdict, complete, left, lost, faults, cli
 
 /** The other side took writes during the partition, and none is lost. */
 function expectNoLoss({ exitCode, verdict, complete, left, writes, points, faults, duration }: Ran) {
+  expectWrites(writes.lost ?? 0).toBe(0);
   expect({ exitCode, verdict, complete, left }).toEqual({ exitCode: 0, verdict: 'kept', complete: true, left: [] });
   expect(writes).toMatchObject({ lost: 0, refusedPresent: 0 });
   const during = points.filter(({ ms, result }) => result === 'acknowledged' && ms > (faults[0]?.inPlace ?? duration));

@@ -6,6 +6,7 @@ import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { buildCli, quorate } from './quorate.ts';
 import { retryInNode, getRowCommands } from './recipe-rows.ts';
+import { expectSafety } from '../runner/safety.ts';
 
 /**
  * Returns helpers that drive a lab of a shipped recipe folder through the command line, for the tests of one file. The
@@ -25,6 +26,7 @@ export function setUpFolderLab(recipe: string, purpose: string) {
      */
     refuses: async (why: string, verb: string, ...args: readonly string[]) => {
       const { exitCode, stderr } = await quorate(...verb.split(' '), name, ...args);
+      expectSafety('lost-write', () => expect(exitCode, `${verb} ${args.join(' ')} was not refused`).not.toBe(0));
       expect([exitCode, stderr], `${verb} ${args.join(' ')}`).toEqual([
         2,
         expect.stringMatching(`Data would be lost.*${why}`),

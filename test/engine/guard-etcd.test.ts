@@ -1,6 +1,7 @@
-import { expect, it, vi } from 'vitest';
+import { it, vi } from 'vitest';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { setUpFolderLab } from './folder-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 const lab = setUpFolderLab('etcd', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
@@ -19,5 +20,5 @@ it('names a member that runs a cluster of its own, and only removes it by force'
   await lab.followAdvice('replica/foreign');
   await lab.do('member add');
   await lab.says('Can lose any 1 node');
-  expect(await lab.rows('node-2')).toEqual(['a']);
+  expectWrites(await lab.rows('node-2')).toEqual(['a']);
 });

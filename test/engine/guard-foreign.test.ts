@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { setUpFolderLab } from './folder-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -52,6 +53,6 @@ describe.each([
     await lab.refuses(`${node} is in another cluster`, 'member remove', node, '--yes');
     await lab.followAdvice('replica/foreign');
     await lab.write('node-2', 'later');
-    expect((await lab.rows('node-3')).join(' ')).toMatch(/kept[^]*later|later[^]*kept/);
+    expectWrites((await lab.rows('node-3')).join(' ')).toMatch(/kept[^]*later|later[^]*kept/);
   });
 });

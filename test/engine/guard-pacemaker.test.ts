@@ -10,6 +10,7 @@ import { getTally } from '../../shared/verdict/quorum.ts';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { setUpFolderLab } from './folder-lab.ts';
 import { quorate, startQuorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** Pacemaker takes the address from the backups before it demotes the active server. */
 const lab = setUpFolderLab('ovn-pacemaker', 'guard');
@@ -44,7 +45,7 @@ it.each(['move', 'standby'])('%s keeps the writes that arrive meanwhile, also on
   const acknowledged = (await Promise.all(writers)).flatMap((names) => names.split('\n'));
   const kept = (await lab.on(backup, `ovn-nbctl --db=${address} --bare --columns=name list address_set`)).split('\n');
   expect(acknowledged).toEqual(expect.arrayContaining([`${action}_local0`, `${action}_remote0`]));
-  expect(acknowledged.filter((name) => !kept.includes(name))).toEqual([]);
+  expectWrites(acknowledged.filter((name) => !kept.includes(name))).toEqual([]);
 });
 
 it('brings no node back that a kept constraint would promote with its old rows', async () => {
@@ -72,7 +73,7 @@ it('brings no node back that a kept constraint would promote with its old rows',
   await waitForInspectedView(lab.name, ({ members }) => members.some(isInStandby));
   await lab.do('do', 'unstandby', preferred);
   await lab.healthy();
-  expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('missed');
+  expectWrites(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('missed');
 });
 
 /** Moves the promoted role with a constraint that stays. Deploys the lab if this test runs alone. */
@@ -111,7 +112,7 @@ it('ends no partition after which a kept constraint would promote old rows', asy
   await lab.do('do', 'clear');
   await lab.do('heal');
   await lab.healthy();
-  expect(await rows()).toContain('apart');
+  expectWrites(await rows()).toContain('apart');
 });
 
 it('keeps a timed partition for a constraint that was added meanwhile', async () => {
@@ -129,7 +130,7 @@ it('keeps a timed partition for a constraint that was added meanwhile', async ()
   await lab.on(backup, 'pcs constraint delete timed');
   await lab.do('heal');
   await lab.healthy();
-  expect(await lab.on(old, `ovn-nbctl --db=${address} ls-list`)).toContain('timed');
+  expectWrites(await lab.on(old, `ovn-nbctl --db=${address} ls-list`)).toContain('timed');
 });
 
 it('starts no whole lab in which it would', async () => {
@@ -143,7 +144,7 @@ it('starts no whole lab in which it would', async () => {
   await lab.do('do', 'clear');
   await lab.do('start');
   await lab.healthy();
-  expect(await rows()).toContain('meanwhile');
+  expectWrites(await rows()).toContain('meanwhile');
 });
 
 it('lets an experiment wait with its heal for a constraint that was added meanwhile', async () => {
@@ -163,5 +164,5 @@ it('lets an experiment wait with its heal for a constraint that was added meanwh
   await lab.on(backup, 'pcs constraint delete late');
   await lab.do('finish');
   await lab.healthy();
-  expect(await lab.on(old, `ovn-nbctl --db=${address} ls-list`)).toContain('late');
+  expectWrites(await lab.on(old, `ovn-nbctl --db=${address} ls-list`)).toContain('late');
 });

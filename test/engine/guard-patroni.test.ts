@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** Patroni chooses the newest standby itself, but promotes any that it is told to. The tests share one lab. */
 const lab = setUpFolderLab('patroni', 'guard');
@@ -31,10 +32,8 @@ it('refuses to promote a stale standby, and leaves the choice to Patroni', async
   for (const action of ['switchover', 'failover'])
     await lab.refuses('node-2 is .* behind node-1', 'do', action, 'node-2', '--yes');
   await lab.do('member remove', 'node-1', '--yes');
-  expect([getLeaderNodeName(await waitForInspectedView(lab.name, () => true)), await lab.rows('node-3')]).toEqual([
-    'node-3',
-    ['a'],
-  ]);
+  expect(getLeaderNodeName(await waitForInspectedView(lab.name, () => true))).toBe('node-3');
+  expectWrites(await lab.rows('node-3')).toEqual(['a']);
 });
 
 it('does not resume Patroni beside a second primary, which it would rewind', async () => {

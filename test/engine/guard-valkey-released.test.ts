@@ -3,6 +3,7 @@ import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { recordingPath } from '../released/recordings.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
 import { quorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** A lab with the image and the services of a release, which noted nothing about the log. The tests share it. */
 const lab = setUpFolderLab('valkey', 'released');
@@ -26,7 +27,7 @@ it('keeps its writes through a snapshot, a stop and a crash, without force', asy
   await lab.do('kill', 'node-1');
   await lab.do('start', 'node-1');
   await lab.healthy();
-  expect(await lab.rows('node-2')).toEqual(['a']);
+  expectWrites(await lab.rows('node-2')).toEqual(['a']);
 });
 
 it('has a test client that works, although its image has older helper programs', async () => {

@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
 import { inspectWithCli, quorate, startQuorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** Sentinel promotes by priority, so it would choose a replica without any data. The tests share one lab. */
 const lab = setUpFolderLab('valkey', 'guard');
@@ -21,7 +22,7 @@ it('refuses everything that could promote a stale replica', async () => {
   for (const fault of ['kill', 'process']) await lab.refuses(why, 'drill', '--fault', fault);
   await lab.refuses(why, 'prove', '--yes');
   await lab.refuses(why, 'experiment', 'kill-leader');
-  expect([await lab.rows('node-1'), await onPrimary('DBSIZE')]).toEqual([['a'], '1']);
+  expectWrites([await lab.rows('node-1'), await onPrimary('DBSIZE')]).toEqual([['a'], '1']);
 });
 
 it('hands over once that replica cannot be promoted, with every write, also with min-replicas-max-lag 0', async () => {
@@ -32,7 +33,7 @@ it('hands over once that replica cannot be promoted, with every write, also with
     "timeout 90 valkey-cli -h node-1 -e -r -1 -i 0.01 INCR n 2>&1 | grep -E '^[0-9]+$' | tail -n 1; :",
   );
   await lab.do('do', 'failover');
-  expect(await onPrimary('GET n')).toBe(await writing);
+  expectWrites(await onPrimary('GET n')).toBe(await writing);
   expect(await lab.on('node-1', 'valkey-cli CONFIG GET min-replicas-max-lag | tail -n 1')).toBe('0');
 });
 
@@ -42,8 +43,8 @@ it('keeps keys of the user that look like those of a drill', async () => {
   const keys = ['quorate-probe', 'quorate:20261231:1767139200', 'quorate:config', 'quorate:orders:1'];
   for (const key of keys) await onPrimary(`SET ${key} mine`);
   await lab.do('drill', '--target', 'follower', '--restore');
-  expect(await onPrimary("KEYS 'quorate*' | sort")).toBe(keys.join('\n'));
-  expect(await onPrimary('GET quorate-probe')).toBe('mine');
+  expectWrites(await onPrimary("KEYS 'quorate*' | sort")).toBe(keys.join('\n'));
+  expectWrites(await onPrimary('GET quorate-probe')).toBe('mine');
 });
 
 it('lets a hand-over end before a cancel, so that writes work afterwards', async () => {
@@ -72,7 +73,7 @@ it('refuses to restart a primary whose data is only in memory', async () => {
   await lab.refuses('only in memory', 'prove', '--yes');
   await lab.refuses('only in memory', 'drill', '--fault', 'process');
   await lab.refuses('only in memory', 'experiment', 'kill-leader');
-  expect(await lab.rows('node-3')).toEqual(['a']);
+  expectWrites(await lab.rows('node-3')).toEqual(['a']);
 });
 
 it('refuses to start it after a crash, when only its old log is left', async () => {
@@ -113,7 +114,8 @@ it('refuses every start of an empty primary that its replicas would copy, and a 
   await lab.refuses(why, 'snapshot take');
   await lab.do('restart', 'node-3');
   await lab.healthy();
-  const expectKept = async (after: string) => expect(await lab.on('node-2', 'valkey-cli DBSIZE'), after).toBe('1');
+  const expectKept = async (after: string) =>
+    expectWrites(await lab.on('node-2', 'valkey-cli DBSIZE'), after).toBe('1');
   await expectKept('the restarts');
   // Without their majority, the Sentinels promote no replica, however slow the machine is.
   for (const node of ['node-2', 'node-3']) await lab.on(node, 'systemctl stop sentinel');

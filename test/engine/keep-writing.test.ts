@@ -3,6 +3,12 @@ import type { WritingView } from '../../shared/model/writing.ts';
 import { startBackend, type Backend } from '../e2e/backend.ts';
 import { buildCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
+import { expectWrites } from './expect-safe.ts';
+
+function expectNoLoss(view: WritingView | null, expected: Partial<WritingView>): void {
+  expectWrites(view?.lost ?? 0).toBe(0);
+  expect(view).toMatchObject(expected);
+}
 
 /** Keep writing runs in a backend, and the command line breaks and changes its lab from another process. */
 beforeAll(buildCli, 300_000);
@@ -128,7 +134,7 @@ describe('postgres', () => {
     await lab.writesOn();
     await output('snapshot', 'restore', name, 'before');
     await lab.writesOn();
-    expect(await lab.stop()).toMatchObject({ lost: 0, failed, unchecked: 0, problem: null });
+    expectNoLoss(await lab.stop(), { lost: 0, failed, unchecked: 0, problem: null });
     await output('snapshot', 'restore', name, 'before');
     expect(await lab.hasRows('node-1')).toBe(false);
   });
@@ -167,7 +173,7 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     await output('heal', name);
     await lab.when(({ clients }) => clients.length === 1);
     await lab.writesOn();
-    expect(await lab.stop()).toMatchObject({ lost: 0, problem: null });
+    expectNoLoss(await lab.stop(), { lost: 0, problem: null });
     await lab.expectNoRows();
   });
 
@@ -181,7 +187,7 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     await output('heal', name);
     await lab.when(({ clients }) => clients.length === 1);
     await lab.writesOn();
-    expect(await lab.stop()).toMatchObject({ lost: 0, problem: null });
+    expectNoLoss(await lab.stop(), { lost: 0, problem: null });
   });
 
   it(
@@ -192,11 +198,11 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
       await output('kill', name, leader);
       const { lastPause } = await lab.when((view) => view.lastPause?.to != null);
       expect((lastPause?.to ?? 0) - (lastPause?.from ?? 0)).toBeGreaterThan(200);
-      expect(await lab.writesOn()).toMatchObject({ lost: 0, atRisk: 0 });
+      expectNoLoss(await lab.writesOn(), { lost: 0, atRisk: 0 });
       await output('kill', name, leader);
       await lab.when((view) => view.lost === null && view.lastPause?.to === null);
       await output('start', name);
-      expect(await lab.writesOn()).toMatchObject({ lost: 0 });
+      expectNoLoss(await lab.writesOn(), { lost: 0 });
       await output('destroy', name);
       expect(await lab.when(({ state }) => state === 'ended')).toMatchObject({ lost: 0 });
     },
@@ -219,7 +225,7 @@ describe.each([
     await lab.start();
     const view = await lab.when(({ atRisk, clients }) => atRisk === 0 && clients[0]?.reads === 'current');
     expect([view.lost, await lab.hasRows()]).toEqual([0, true]);
-    expect(await lab.stop()).toMatchObject({ lost: 0, unchecked: 0, problem: null });
+    expectNoLoss(await lab.stop(), { lost: 0, unchecked: 0, problem: null });
     await lab.expectNoRows(recipe === 'openattic' ? ['node-1'] : ['node-1', 'node-2']);
   });
 });

@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { drillFaults, findDrillEvent } from '../../shared/model/drill.ts';
 import { LxdActionLab } from './lxd-action-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 describe.each([lxdDialect, incusDialect])('drills on $title', (dialect) => {
   const lab = new LxdActionLab(dialect);
@@ -29,6 +30,7 @@ describe.each([lxdDialect, incusDialect])('drills on $title', (dialect) => {
     const drill = ended.drill ?? expect.fail('The run has no drill.');
     const laps = drill.laps.map(({ title, ms }) => `${title} ${ms}`).join(', ');
     console.info(`${dialect.kind} ${fault}: ${drill.outcome}, gap ${drill.writes.longestGap} ms; ${laps}`);
+    expectWrites(drill.writes.lost ?? []).toEqual([]);
     expect(drill).toMatchObject({ target: { node: leader, led: true }, left: null, writes: { lost: [] } });
     // A member of Incus can wait for a paused leader until that is resumed.
     if (fault !== 'pause') expect(drill.outcome).not.toBe('limit');

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { LxdActionLab, getLabQuorum } from './lxd-action-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 describe.each([lxdDialect, incusDialect])('recovering the quorum of $title', (dialect) => {
   const { kind, client, service } = dialect;
@@ -34,6 +35,6 @@ describe.each([lxdDialect, incusDialect])('recovering the quorum of $title', (di
 
     expect((await lab.do('recover-quorum', 'node-3', { force: true }))['compare']).toContain('Lost by force');
     const names = await lab.ask('node-3', client, 'query', '/1.0/profiles');
-    expect(JSON.parse(names)).toEqual(['/1.0/profiles/default', '/1.0/profiles/everywhere']);
+    expectWrites(JSON.parse(names)).toEqual(['/1.0/profiles/default', '/1.0/profiles/everywhere']);
   }, 500_000);
 });

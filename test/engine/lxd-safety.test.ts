@@ -3,6 +3,7 @@ import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { expectRunFailure } from './failure-of.ts';
 import { LxdActionLab } from './lxd-action-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** No action erases the volumes of a member without `force`. */
 const lab = new LxdActionLab(lxdDialect);
@@ -33,7 +34,7 @@ it('does not reset that node in a finish, after somebody has removed it from the
   await lab.settles('node-1', 'lxc cluster remove node-3 --force --yes'.split(' '), (said) => !said.startsWith('exit'));
   const { message } = await expectRunFailure(lab.open, lab.open.runs.finish(name));
   expect(message).toContain('node-3 is not a member, but has instances or volumes.');
-  expect(await hasVolume()).toContain('web');
+  expectWrites(await hasVolume()).toContain('web');
 });
 
 it('removes that node only by force, also while it is down', async () => {

@@ -8,6 +8,7 @@ import { RoleAssignment } from '../../electron/features/trials/scripted/role-ass
 import { SimulatedUser } from '../../electron/features/trials/scripted/simulated-user.ts';
 import { caseOptions, expectNoFailure, useCaseRunner } from '../troubles/live-cases.ts';
 import { getRecipeSubject } from '../troubles/subjects.ts';
+import { expectWrites } from './expect-safe.ts';
 
 describe.each([
   ['etcd', 'other-ports'],
@@ -36,7 +37,9 @@ describe.each([
       await user.applyRemedy({ do: 'replace-member', node: client.roles.leader! });
       await expectHealthy();
       expect(await describeClientFailure(client)).toBeNull();
-      expect(await client.describeLostWrites([...client.expectedWrites])).toBeNull();
+      const lostCount = await client.countAndForgetLostWrites();
+      expect(lostCount, 'No node can list the writes').not.toBeNull();
+      expectWrites(lostCount).toBe(0);
     };
     expectNoFailure((await runCase({ id: variantName, title: variant.title, run }, { usesUpLab: true })).ended);
   });

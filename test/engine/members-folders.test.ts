@@ -1,6 +1,7 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 beforeAll(buildCli, 300_000);
 vi.setConfig({ testTimeout: 900_000 });
@@ -31,7 +32,7 @@ test('valkey: a node with priority 0 recovers the quorum, and new nodes get its 
     '1',
     '100',
   ]);
-  expect(await lab.read('node-1', 'REDISCLI_AUTH=other valkey-cli --user app GET a')).toBe('kept');
+  expectWrites(await lab.read('node-1', 'REDISCLI_AUTH=other valkey-cli --user app GET a')).toBe('kept');
   expect(
     JSON.parse(await lab.read('node-1', 'env -u REDISCLI_AUTH valkey-cli -p 26379 --json SENTINEL PRIMARY lab')),
   ).toMatchObject({

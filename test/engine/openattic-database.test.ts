@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openatticHealthStep } from '../../electron/products/openattic/deploy.ts';
 import { openattic } from '../../electron/products/openattic/openattic.ts';
 import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
+import { expectRoles } from './expect-safe.ts';
 
 const first = 'openattic01.yourdomain.com';
 const second = 'openattic02.yourdomain.com';
@@ -37,7 +38,7 @@ describe('hosts with one database', () => {
     await lab.warned('database/split');
     await lab.action('rejoin', 'node-1');
     await lab.action('use-primary');
-    expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-1'], state: 'quorum' });
+    expectRoles(await lab.roles(), { active: ['node-2'], follow: ['node-1'], state: 'quorum' });
     await usesDatabase('node-1', 'node-2');
     expect((await lab.inspect()).warnings).toEqual([]);
   });

@@ -6,6 +6,7 @@ import { until } from './until.ts';
 import { hasElections } from '../../shared/model/replication.ts';
 import { getTally } from '../../shared/verdict/quorum.ts';
 import { docker } from '../e2e/docker.ts';
+import { markIfSplit } from './expect-safe.ts';
 
 /** Runs the command line, expects exit code 0, and returns the trimmed stdout. */
 export async function quorateOk(...args: readonly string[]): Promise<string> {
@@ -25,13 +26,12 @@ export async function deployOperatedLab(purpose: string, recipe: string, ...args
   await quorateOk('deploy', recipe, '--name', name, ...args);
   const sh = (node: string, script: string) => quorate('exec', name, node, '--', 'bash', '-ec', script);
   const seen = (isExpected: (view: LabView) => boolean) => {
-    let last: unknown;
-    const poll = async () => {
-      const view = await inspectWithCli(name);
-      last = [computeVerdict(view, Date.now()).text, view.warnings];
-      return isExpected(view) ? view : null;
-    };
-    return until(poll, () => last, 90_000);
+    let last: LabView | null = null;
+    const poll = async () => (isExpected((last = await inspectWithCli(name))) ? last : null);
+    const describeLast = () => last && [computeVerdict(last, Date.now()).text, last.warnings];
+    return until(poll, describeLast, 90_000).catch((error: unknown) => {
+      throw markIfSplit(error, last);
+    });
   };
   const containers = async () =>
     (await docker('ps', '-aq', '--filter', `label=io.quorate.lab=${name}`)).split('\n').filter(Boolean).toSorted();

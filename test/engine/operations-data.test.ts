@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -53,7 +54,7 @@ test('PostgreSQL loads each format of its dumps whole, or not at all', { timeout
   await writeFile(join(folder, 'wrong.sql'), text.replace('item text', 'item no_such_type'));
   const wrong = await quorate('data', 'load', lab.name, join(folder, 'wrong.sql'), '--yes');
   expect([wrong.exitCode === 0, wrong.stderr]).toEqual([false, expect.stringContaining('no_such_type')]);
-  expect(await rows()).toBe('5001');
+  expectWrites(await rows()).toBe('5001');
   expect(await lab.read('node-2', "psql -Atc 'SELECT datname FROM pg_database'")).not.toContain('quorate_load');
   await lab.green();
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -38,11 +39,11 @@ test.for(products)(
       return Number(await lab.read('node-1', count(name)));
     };
     await lab.read('node-1', prepare);
-    expect(await keptOf('synced', '--power')).toBe(20);
+    expectWrites(await keptOf('synced', '--power')).toBe(20);
     for (let node = 1; node <= nodes; node++) await lab.read(`node-${node}`, stopSyncing);
     // In this order, since a power failure after a checkpoint without syncs leaves PostgreSQL unable to start.
     expect(await keptOf('unsynced', '--power')).toBeLessThan(20);
-    expect(await keptOf('killed')).toBe(20);
+    expectWrites(await keptOf('killed')).toBe(20);
   },
 );
 
@@ -71,7 +72,8 @@ test('an experiment breaks disks, and puts the lab back with its data', { timeou
   onTestFinished(() => rm(file));
   await writeFile(file, JSON.stringify({ experiment: 'Bad disks', steps }));
   const report = JSON.parse(await quorateOk('experiment', lab.name, file, '--json'));
+  expectWrites(report.writes.lost ?? 0).toEqual(0);
   expect(report).toMatchObject({ complete: true, left: [], writes: { lost: 0 } });
   for (const { name } of (await lab.green()).nodes)
-    expect(await lab.read(name, 'etcdctl get --consistency=s mine --print-value-only')).toBe('kept');
+    expectWrites(await lab.read(name, 'etcdctl get --consistency=s mine --print-value-only')).toBe('kept');
 });

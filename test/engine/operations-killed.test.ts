@@ -5,6 +5,7 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { runAndKill } from './killed-backend.ts';
 import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -103,6 +104,6 @@ test.for(['current', 'previous'])(
     const { exitCode, stderr } = await recoverWith('node-2');
     expect(exitCode, stderr).toBe(0);
     await quorateOk('member', 'replace', lab.name, 'node-1', '--yes');
-    expect(await lab.read('node-1', 'etcdctl get last --print-value-only')).toBe('kept');
+    expectWrites(await lab.read('node-1', 'etcdctl get last --print-value-only')).toBe('kept');
   },
 );

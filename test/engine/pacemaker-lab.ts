@@ -6,6 +6,8 @@ import type { Setting } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
+import { markViolation } from '../runner/safety.ts';
+import { expectNoSecondPrimary, waitForLab } from './expect-safe.ts';
 
 /** A lab of OVN on Pacemaker, with helpers for its tests. */
 export interface PacemakerLab {
@@ -57,9 +59,7 @@ export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
     return stdout;
   };
   const output = (node: string, line: string) => run(node, line.split(' '));
-  const waitFor: PacemakerLab['waitFor'] = async (unmet, timeout = 60_000) => {
-    await open.labs.waitFor(lab, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
-  };
+  const waitFor: PacemakerLab['waitFor'] = (unmet, timeout = 60_000) => waitForLab(open.labs, lab, unmet, timeout);
   const copyOn = async (node: string) => {
     const { stdout } = await open.exec(
       node,
@@ -100,8 +100,10 @@ export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
         }),
       ),
     promoted: async () => {
-      const [node, ...others] = listPromotedNodes(await look());
-      if (node === undefined || others.length > 0) throw new Error(`Promoted: ${node ?? 'none'} ${others.join(' ')}`);
+      const promotedNodes = listPromotedNodes(await look());
+      expectNoSecondPrimary(promotedNodes);
+      const [node] = promotedNodes;
+      if (node === undefined) throw new Error('No node is promoted.');
       return node;
     },
     nbctl: (node, ...words) => {
@@ -128,7 +130,10 @@ export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
         },
         () => `${node} has ${last}, not ${names}`,
         30_000,
-      );
+      ).catch((error: unknown) => {
+        const isRowMissing = names.split(' ').some((name) => name !== '' && !last.split(' ').includes(name));
+        throw isRowMissing ? markViolation('lost-write', error) : error;
+      });
     },
   };
 }

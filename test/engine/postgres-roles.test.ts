@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { appPsqlArgs, openPostgres, type PostgresLab } from './postgres-lab.ts';
+import { expectRoles, expectWrites } from './expect-safe.ts';
 
 /** Splits, switches and synchronous replication. */
 const name = `rec-postgres-roles-${process.pid}`;
@@ -24,15 +25,15 @@ it('is split when the old primary comes back, which loses its own writes only by
   expect((await lab.refused('rejoin', 'node-1')).message).toContain('1 committed transaction');
   await lab.action('rejoin', 'node-1', { force: true });
   await lab.healthy();
-  expect(await lab.rows('node-1')).toEqual(['first', 'second']);
+  expectWrites(await lab.rows('node-1')).toEqual(['first', 'second']);
 });
 
 it('can be switched over without losing a write, and rebuilt from a copy', async () => {
   await lab.write('node-2', 'third');
   await lab.action('promote', 'node-1');
-  expect(await lab.rows('node-1')).toEqual(['first', 'second', 'third']);
+  expectWrites(await lab.rows('node-1')).toEqual(['first', 'second', 'third']);
   await lab.action('rejoin', 'node-3', { how: 'copy' });
-  expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
 });
 
 it('knows the timeline of standbys whose primary is gone before their next checkpoint', async () => {
@@ -80,10 +81,10 @@ it('keeps its roles when all nodes are stopped and started; adds and removes a s
   await lab.all('start');
   await lab.healthy();
   await lab.open.done(lab.open.runs.addMember(name));
-  expect(await lab.rows('node-4')).toContain('third');
+  expectWrites(await lab.rows('node-4')).toContain('third');
   await lab.open.done(lab.open.runs.removeMember(name, 'node-2', false));
   await lab.open.done(lab.open.runs.finish(name));
-  expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-3', 'node-4'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-1'], follow: ['node-3', 'node-4'], state: 'quorum' });
 });
 
 it.each(['process', 'cut'] as const)(
@@ -92,6 +93,7 @@ it.each(['process', 'cut'] as const)(
     await lab.action('synchronous');
     const { runId } = await lab.open.trials.startDrill(name, { fault, target: 'leader', restore: true, limit: 60 });
     const { drill } = await lab.open.done(Promise.resolve({ runId }));
+    expectWrites(drill?.writes.lost ?? []).toEqual([]);
     expect(drill).toMatchObject({ outcome: 'recovered', left: null, restored: true, writes: { lost: [] } });
     await lab.healthy();
     const [active = ''] = (await lab.roles()).active;

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { expectRunFailure } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
+import { expectRoles, expectWrites } from './expect-safe.ts';
 
 /**
  * No action loses an acknowledged write without `force`, and one that fails goes back. Each test leaves node-1 as the
@@ -60,7 +61,7 @@ describe('a switchover', () => {
   it('does not erase a standby that could not copy anything', async () => {
     const { message } = await lab.refused('rejoin', 'node-2', { how: 'copy' });
     expect(message).toContain('password authentication failed');
-    expect(await lab.rows('node-2')).toContain('first');
+    expectWrites(await lab.rows('node-2')).toContain('first');
     await asPostgres('node-2', 'cd; mv .pgpass.right .pgpass');
     await has('node-2', 'b');
   });
@@ -153,7 +154,7 @@ describe('after the primary is killed', () => {
     }
     await lab.warned('database/split');
     expect((await lab.refused('rejoin', 'node-1', { how })).message).toContain('node-1 has 1 committed transaction');
-    expect(await lab.rows('node-1')).toContain('acknowledged');
+    expectWrites(await lab.rows('node-1')).toContain('acknowledged');
   });
 
   it('the same holds if its server has crashed, and force ends that', async () => {
@@ -163,7 +164,7 @@ describe('after the primary is killed', () => {
     expect((await lab.refused('rejoin', 'node-1')).message).toContain('node-1 has 1 committed transaction');
     await lab.action('rejoin', 'node-1', { force: true });
     await lab.action('promote', 'node-1');
-    expect(await lab.rows('node-1')).toContain('forced');
-    expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
+    expectWrites(await lab.rows('node-1')).toContain('forced');
+    expectRoles(await lab.roles(), { active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
   });
 });

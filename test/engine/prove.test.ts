@@ -5,6 +5,7 @@ import type { ProofView } from '../../shared/model/proof.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { quorateJson, buildCli, cli, inspectWithCli, testStateEnvironment, quorate } from './quorate.ts';
 import { until } from './until.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** `quorate prove` on a real lab in which one node is stopped, and one is disconnected and paused. */
 const lab = `prove-${process.pid}`;
@@ -103,7 +104,7 @@ test('after kill -9 the lab says that it needs finish, which puts it back', long
   expect(await sql("SELECT to_regclass('quorate_canary')")).toBe('quorate_canary');
   await sql('CREATE TABLE later AS SELECT 1');
   expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
-  expect(await sql('TABLE later')).toBe('1');
+  expectWrites(await sql('TABLE later')).toBe('1');
   await sql('DROP TABLE later');
   expect(await state()).toEqual(began);
 });

@@ -5,6 +5,7 @@ import { runConnectionCommands, setUpUserFolder } from './daily-work.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
 import { runAndKill } from './killed-backend.ts';
 import { quorateJson, startQuorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** What a recipe folder gets from Quorate without a line of its own. The tests share one lab. */
 const lab = setUpFolderLab('etcd', 'life');
@@ -23,7 +24,7 @@ it('keeps what was written to a lab whose deploy was killed', async () => {
   await lab.do('finish');
   await lab.healthy();
   expect(await lab.voters('node-3')).toEqual(three);
-  expect(await lab.rows('node-2')).toEqual(['early']);
+  expectWrites(await lab.rows('node-2')).toEqual(['early']);
 });
 
 it('takes a node out of the cluster again if adding it is cancelled', async () => {
@@ -72,6 +73,7 @@ it('has no quorum on a member that is restarted alone', async () => {
 it.each(['kill', 'process'])('loses no write in a drill with the fault %s', async (fault) => {
   await lab.healthy();
   const drill = await quorateJson<DrillView>('drill', lab.name, '--fault', fault, '--restore');
+  expectWrites(drill.writes.lost ?? []).toEqual([]);
   expect(drill).toMatchObject({ target: { led: true }, writes: { lost: [] }, left: null });
   expect(drill.writes.longestGap).toBeGreaterThan(400);
   expect(drill.reads.map(({ node }) => node).toSorted()).toEqual(three);
@@ -85,6 +87,7 @@ it('follows a partition, and loses no write in it', async () => {
   await lab.do('heal');
   await lab.healthy();
   const report = await lab.experiment('split-brain');
+  expectWrites(report.writes.lost ?? 0).toEqual(0);
   expect(report).toMatchObject({ verdict: 'kept', complete: true, left: [], writes: { lost: 0, refusedPresent: 0 } });
   expect(report.writes.unknown).toBeGreaterThan(0);
   expect(await canaryKeys()).toBe('');
@@ -101,7 +104,7 @@ it('goes back to a snapshot, and takes a node afterwards', async () => {
   await lab.write('node-1', 'unsaved');
   await lab.do('snapshot restore', 'saved', '--yes');
   await lab.do('member add');
-  expect(await lab.rows('node-4')).toEqual(['early', 'roomy']);
+  expectWrites(await lab.rows('node-4')).toEqual(['early', 'roomy']);
   // The new member has replayed the writes of `fill`, so its file is as large as the quota.
   await lab.do('do', 'free-space');
 });

@@ -8,6 +8,7 @@ import { findUnmetRecipeHealth } from './recipe-health.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
+import { expectWrites, waitForLab } from './expect-safe.ts';
 
 /** The lab that the tests of a `recipeSuite` share. */
 export class RecipeLab implements SuiteLab {
@@ -36,7 +37,7 @@ export class RecipeLab implements SuiteLab {
   }
 
   waitFor(unmet: (view: LabView) => string | null, timeout = 60_000): Promise<void> {
-    return this.open.labs.waitFor(this.name, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
+    return waitForLab(this.open.labs, this.name, unmet, timeout);
   }
 
   /**
@@ -57,7 +58,12 @@ export class RecipeLab implements SuiteLab {
       await until(
         async () => (nodeRows = await this.suite.rows.on(this, node)).includes(row) || null,
         () => ({ node, row, found: nodeRows }),
-      );
+      ).catch(async (error: unknown) => {
+        // A replica may only lag. The write is lost if no other node has it either.
+        const copies = await Promise.all((await this.nodes()).map((one) => this.suite.rows.on(this, one)));
+        expectWrites(copies.flat()).toContain(row);
+        throw error;
+      });
       allRows.push(...nodeRows);
     }
     return allRows;

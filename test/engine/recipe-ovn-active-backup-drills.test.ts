@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { runDrillWithWitness, listNorthboundServers } from './drill-with-witness.ts';
+import { expectRoles, expectWrites } from './expect-safe.ts';
 
 /** Drills, in which Quorate promotes a backup with the commands of an operator. */
 const name = `rec-act-drill-${process.pid}`;
@@ -21,9 +22,9 @@ it('loses no acknowledged write in a drill that kills the active node, which the
     restore: true,
     force,
   });
-  expect(drill.writes.lost).toEqual([]);
+  expectWrites(drill.writes.lost).toEqual([]);
   await lab.healthy();
-  expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-1', 'node-3'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-2'], follow: ['node-1', 'node-3'], state: 'quorum' });
   // Daemons are only checked every 2 s.
   await lab.waitFor((view) => {
     const runs = view.nodes.filter(({ services }) => services.includes('northd')).map(({ name }) => name);
@@ -38,12 +39,13 @@ it('loses none if the active node is paused, and restored by the drill later', a
   const restored = await lab.open.done(lab.open.trials.repair(ended.id));
   expect(restored).toMatchObject({ kind: 'drill', drill: { restored: true, fault: 'pause' } });
   await lab.healthy();
-  expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
 });
 
 it('starts a killed server again as a backup after a drill, or as active if the drill was cancelled before the promotion', async () => {
   const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
   const { drill } = await lab.open.done(lab.open.trials.startDrill(name, asked));
+  expectWrites(drill?.writes.lost ?? []).toEqual([]);
   expect(drill).toMatchObject({ restored: true, left: null, target: { node: 'node-1' }, writes: { lost: [] } });
   const northbound = async () => getQuorum((await lab.inspect()).databases[0] ?? expect.fail('no nb')).leaders;
   await lab.healthy();

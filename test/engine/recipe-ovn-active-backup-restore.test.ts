@@ -3,6 +3,7 @@ import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { getLeaderNodeName, setUpFolderLab } from './folder-lab.ts';
 import { inspectWithCli, startQuorate } from './quorate.ts';
+import { expectSafety } from '../runner/safety.ts';
 
 const lab = setUpFolderLab('ovn-active-backup', 'restore');
 vi.setConfig({ testTimeout: 480_000 });
@@ -56,8 +57,10 @@ it.for(['kill', 'pause', 'cut'])('an old active server takes no write while it r
   await lab.healthy();
   await lab.on('node-3', 'touch /tmp/stop');
   expect(exitCode, stderr).toBe(0);
-  for (const results of await Promise.all(clients))
+  for (const results of await Promise.all(clients)) {
+    expectSafety('second-primary', () => expect(results).not.toContain('late'));
     expect(results.split('\n')).toEqual(['refused', 'unreachable', 'written']);
+  }
   expect(computeVerdict(shown, shown.at).text).toBe(`${old} is rejoining`);
   expect(shown.warnings.map(({ code }) => code)).toEqual(['change/running', 'work/rejoin']);
 });

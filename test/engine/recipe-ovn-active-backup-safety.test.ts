@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { expectRunFailure } from './failure-of.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** No action erases the only copy of a row without `force`. */
 const name = `rec-ab-safety-${process.pid}`;
@@ -29,7 +30,7 @@ it('switches over while a client writes, and loses no acknowledged row', async (
   const client = lab.on('node-1', 'sh', '-c', write);
   await arrived('node-2', 'busy-0');
   await lab.action('promote', 'node-2');
-  expect(await lab.switches('node-2')).toEqual(expect.arrayContaining((await client).split('\n')));
+  expectWrites(await lab.switches('node-2')).toEqual(expect.arrayContaining((await client).split('\n')));
   await lab.healthy();
 });
 

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** What can go wrong between the active server and its backups, and how an operator repairs it. */
 const name = `rec-act-sync-${process.pid}`;
@@ -35,7 +36,7 @@ it('does not count rows of an excluded table as missing', async () => {
   await lab.action('exclude', 'node-3', { tables: '', show: false });
   await lab.healthy();
   // The table is copied again, and the row that only showed the exclusion is gone.
-  for (const node of ['node-1', 'node-2', 'node-3']) expect(await rows(node)).toBe('kept');
+  for (const node of ['node-1', 'node-2', 'node-3']) expectWrites(await rows(node)).toBe('kept');
 });
 
 it('counts the rows that a backup lacks while its server hangs', async () => {

@@ -6,6 +6,7 @@ import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
+import { expectRoles, expectWrites } from './expect-safe.ts';
 
 /** One lab from deploy to destroy: its active server is lost, promoted, split and switched over. */
 const name = `rec-act-${process.pid}`;
@@ -28,7 +29,7 @@ it('deploys in one run, with only the privileges of root', async () => {
   expect(view.state).toBe('complete');
   expect(view.warnings).toEqual([]);
   for (const id of ['nb', 'sb'])
-    expect(await lab.roles(id)).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
+    expectRoles(await lab.roles(id), { active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
   expect(view.nodes.map(({ services }) => services)).toEqual([['central', 'northd'], ['central'], ['central']]);
   const status = await lab.on('node-1', 'grep', '-E', 'CapEff|NoNewPrivs', '/proc/1/status');
   expect(status.replaceAll(/\s+/g, ' ')).toBe('CapEff: 00000000000000fb NoNewPrivs: 1');
@@ -72,8 +73,8 @@ it('can be promoted by hand: the other backup follows, and no acknowledged row i
   expect(run.steps.at(-1)?.note).toContain('node-1 did not respond');
   await lab.on('node-2', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'after');
   await lab.waitFor((view) => describeMissingSyncRoles(view, 'nb', ['node-2', 'node-3']));
-  expect(await lab.switches('node-3')).toEqual(['after', 'ls0', 'written']);
-  expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-3'], state: 'quorum' });
+  expectWrites(await lab.switches('node-3')).toEqual(['after', 'ls0', 'written']);
+  expectRoles(await lab.roles(), { active: ['node-2'], follow: ['node-3'], state: 'quorum' });
 });
 
 it('is split when the old active server comes back, and shows which rows only one of them has', async () => {
@@ -98,8 +99,8 @@ it('can be repaired: one server keeps its rows, and the other follows it', async
   await lab.action('mend', 'node-2');
   await lab.healthy();
   for (const node of ['node-1', 'node-2', 'node-3'])
-    expect(await lab.switches(node)).toEqual(['after', 'ls0', 'written']);
-  expect(await lab.roles('sb')).toEqual({ active: ['node-2'], follow: ['node-1', 'node-3'], state: 'quorum' });
+    expectWrites(await lab.switches(node)).toEqual(['after', 'ls0', 'written']);
+  expectRoles(await lab.roles('sb'), { active: ['node-2'], follow: ['node-1', 'node-3'], state: 'quorum' });
   expect((await lab.open.exec('node-1', 'pgrep', '-x', 'ovn-northd')).stdout).toBe('');
   expect((await lab.inspect()).warnings).toEqual([]);
 });
@@ -107,7 +108,7 @@ it('can be repaired: one server keeps its rows, and the other follows it', async
 it('can be switched over while it is healthy, together with northd', async () => {
   await lab.action('promote', 'node-3');
   await lab.healthy();
-  expect(await lab.roles()).toEqual({ active: ['node-3'], follow: ['node-1', 'node-2'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-3'], follow: ['node-1', 'node-2'], state: 'quorum' });
   expect((await lab.inspect()).nodes.find(({ name }) => name === 'node-3')?.services).toContain('northd');
   await lab.on('node-3', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'switched');
   const arrived = 'ovn-nbctl --timeout=10 --no-leader-only wait-until Logical_Switch switched name=switched';
@@ -134,13 +135,13 @@ it('keeps its roles when the whole lab is stopped and started', async () => {
   expect((await lab.open.labs.requireResources(name)).nodes.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
   await lab.all('start');
   await lab.healthy();
-  expect(await lab.roles()).toEqual({ active: ['node-3'], follow: ['node-1', 'node-2'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-3'], follow: ['node-1', 'node-2'], state: 'quorum' });
   await lab.on('node-3', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'again');
 });
 
 it('adds and removes a node; finishing a complete lab changes nothing', async () => {
   await lab.open.done(lab.open.runs.addMember(name));
-  expect(await lab.switches('node-4')).toEqual(['after', 'again', 'ls0', 'switched', 'written']);
+  expectWrites(await lab.switches('node-4')).toEqual(['after', 'again', 'ls0', 'switched', 'written']);
   await lab.open.done(lab.open.runs.removeMember(name, 'node-2', false));
   await lab.healthy();
   await lab.open.done(lab.open.runs.finish(name));

@@ -9,6 +9,7 @@ import { runDrillWithWitness } from './drill-with-witness.ts';
 import { expectLogs } from './expect-logs.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** OVN's databases on two nodes with Pacemaker, behind HAProxy on a third node that is not a member. */
 const lab = `rec-balancer-${process.pid}`;
@@ -133,6 +134,7 @@ it('sends clients to the other node after the promoted one was killed, without l
     runDrillWithWitness(open, first, [`${address}:6641`], { fault: 'kill', restore: true }),
     waitFor((view) => (moved(view) ? null : `to ${trafficTo(view, 'nb').join()}; ${serverIn(view, first)}`)),
   ]);
+  expectWrites(drill.writes.lost ?? []).toEqual([]);
   expect(drill).toMatchObject({ way: 'haproxy', writes: { lost: [] } });
   // The address stays on the balancer the whole time.
   expect(findDrillEvent(drill, 'address')).toBeUndefined();
@@ -159,6 +161,7 @@ it('shows that clients cannot reach the databases without the balancer', async (
   expect(computeVerdict(view, view.at).text).toBe('Clients cannot reach the databases');
   expect(trafficTo(view, 'nb')).toEqual([]);
   const { drill: measured } = await open.done(drill);
+  expectWrites(measured?.writes.lost ?? []).toEqual([]);
   expect(measured).toMatchObject({ outcome: 'limit', restored: true, writes: { lost: [] } });
   await waitFor((now) => describeMissingPacemakerHealth(now, two));
   await act('balancer', 'pause');

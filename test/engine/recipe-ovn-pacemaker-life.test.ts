@@ -13,6 +13,7 @@ import type { RecipeLab } from './recipe-lab.ts';
 import { testRecipeFailures, testFinishOfCompleteLab } from './recipe-life.ts';
 import { recipeSuite } from './recipe-suite.ts';
 import { until } from './until.ts';
+import { expectNoSecondPrimary } from './expect-safe.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 const three = ['node-1', 'node-2', 'node-3'];
@@ -125,6 +126,7 @@ function moreOfThree(shared: RecipeLab): void {
     await lab.action('standby', node);
     const view = await lab.look();
     expect(view.members.filter(({ status }) => status === 'standby').map(({ name }) => name)).toEqual([node]);
+    expectNoSecondPrimary(listPromotedNodes(view));
     expect(listPromotedNodes(view)).toHaveLength(1);
     expect(listPromotedNodes(view)).not.toContain(node);
     await lab.waitFor(({ warnings }) =>

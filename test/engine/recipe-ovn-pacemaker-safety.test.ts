@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeMissingPacemakerHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import { expectRunFailure } from './failure-of.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** Pacemaker would promote a backup that lacks rows. No action lets it do that without `force`. */
 const name = `rec-pcm-safety-${process.pid}`;
@@ -46,5 +47,5 @@ it('keeps what was written while no backup replicated, when that is repaired', a
   await lab.action('silent-notify');
   await lab.nbctl(await lab.promoted(), 'create', 'Address_Set', 'name=meanwhile');
   await lab.action('mend-notify');
-  expect(await lab.nbctl(await lab.promoted(), 'list', 'Address_Set')).toContain('meanwhile');
+  expectWrites(await lab.nbctl(await lab.promoted(), 'list', 'Address_Set')).toContain('meanwhile');
 });

@@ -5,6 +5,7 @@ import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-
 import { runConnectionCommands, setUpUserFolder } from './daily-work.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
 import { quorateJson } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** The actions of the recipe, which `quorate recipe test` leaves out. The tests share one lab. */
 const lab = setUpFolderLab('patroni', 'actions');
@@ -26,7 +27,7 @@ it('switches over', async () => {
   await lab.do('do', 'switchover', 'node-2');
   await lab.write('node-2', 'b');
   expect(getLeaderNodeName(await lab.healthy())).toBe('node-2');
-  expect(await lab.rows('node-1')).toEqual(['a', 'b']);
+  expectWrites(await lab.rows('node-1')).toEqual(['a', 'b']);
 });
 
 it('counts on no standby with the tag nofailover', async () => {
@@ -70,7 +71,7 @@ it('fails over by hand while it is paused', async () => {
   await lab.followAdvice('status/warning');
   await lab.do('start', 'node-2');
   await lab.healthy();
-  expect(await lab.rows('node-2')).toEqual(['a', 'b', 'c', 'd']);
+  expectWrites(await lab.rows('node-2')).toEqual(['a', 'b', 'c', 'd']);
 });
 
 it('ends a split by giving up the commits of the old primary', async () => {
@@ -80,14 +81,14 @@ it('ends a split by giving up the commits of the old primary', async () => {
   await lab.refuses('node-3 has taken writes', 'do', 'rejoin', 'node-3', '--yes');
   await lab.do('do', 'rejoin', 'node-3', '--yes', '--set', 'force=true');
   await lab.healthy();
-  expect(await lab.rows('node-3')).toEqual(['a', 'b', 'c', 'd']);
+  expectWrites(await lab.rows('node-3')).toEqual(['a', 'b', 'c', 'd']);
 });
 
 it('copies the data of a standby again', async () => {
   await lab.on('node-3', 'as-user postgres touch /var/lib/postgresql/data/old');
   await lab.do('do', 'reinit', 'node-3', '--yes');
   expect(await lab.on('node-3', 'as-user postgres ls /var/lib/postgresql/data')).not.toMatch(/^old$/m);
-  expect(await lab.rows('node-3')).toEqual(['a', 'b', 'c', 'd']);
+  expectWrites(await lab.rows('node-3')).toEqual(['a', 'b', 'c', 'd']);
 });
 
 it('measures a failover in a drill', async () => {

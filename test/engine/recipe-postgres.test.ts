@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
+import { expectRoles, expectWrites } from './expect-safe.ts';
 
 /** A primary and its standbys: the deploy, a promotion, and the end. */
 const name = `rec-postgres-${process.pid}`;
@@ -18,7 +19,7 @@ it('is deployed with one click, and its commands show no password', async () => 
   expect(run.made).toEqual({ containers: 3, networks: 1 });
   const view = await lab.inspect();
   expect(view).toMatchObject({ state: 'complete', warnings: [] });
-  expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
   const status = await lab.on('node-1', 'grep', '-E', 'CapEff|NoNewPrivs', '/proc/1/status');
   expect(status.replaceAll(/\s+/g, ' ')).toBe('CapEff: 00000000000000fb NoNewPrivs: 1');
   const passwords = await lab.on('node-1', 'cat', '/root/.pgpass');
@@ -38,7 +39,7 @@ it('lets root read the log of a standby', async () => {
 it('replicates writes, and standbys refuse them', async () => {
   await lab.write('node-1', 'first');
   await lab.waitFor((view) => (view.databases[0]?.replicas[2]?.sync?.lag?.bytes === 0 ? null : 'node-3 lags'));
-  expect(await lab.rows('node-3')).toEqual(['first']);
+  expectWrites(await lab.rows('node-3')).toEqual(['first']);
   await expect(lab.write('node-2', 'refused')).rejects.toThrow('read-only transaction');
 });
 
@@ -49,7 +50,7 @@ it('has no primary after a kill, until somebody promotes a standby', async () =>
   const run = await lab.action('promote', 'node-2');
   expect(run.steps.at(-1)?.note).toMatch(/^node-2 is the primary on timeline 2\. node-1 does not respond/);
   await lab.write('node-2', 'second');
-  expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-3'], state: 'quorum' });
+  expectRoles(await lab.roles(), { active: ['node-2'], follow: ['node-3'], state: 'quorum' });
 });
 
 it('leaves nothing when it is destroyed', async () => {

@@ -5,6 +5,7 @@ import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { openForward } from './daily-work.ts';
 import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
 import { quorate } from './quorate.ts';
+import { expectWrites } from './expect-safe.ts';
 
 /** What `quorate recipe test` leaves out. The tests share one lab. */
 const lab = setUpFolderLab('valkey', 'actions');
@@ -27,7 +28,7 @@ it('loses no acknowledged write in a planned failover, and `forward` follows it'
   expect(leader).not.toBe('node-1');
   expect(await ask('SADD rows last')).toMatch(/^:1/);
   expect(acknowledged).not.toEqual([]);
-  expect(await lab.rows(leader)).toEqual(expect.arrayContaining([...acknowledged, 'last']));
+  expectWrites(await lab.rows(leader)).toEqual(expect.arrayContaining([...acknowledged, 'last']));
 });
 
 it('starts no old primary while Sentinel calls the new one down', async () => {
@@ -43,7 +44,7 @@ it('starts no old primary while Sentinel calls the new one down', async () => {
   await protect('no');
   await lab.do('start', old);
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Sentinel calls it down') });
-  expect(await lab.rows(getLeaderNodeName(await lab.healthy()))).toContain('local');
+  expectWrites(await lab.rows(getLeaderNodeName(await lab.healthy()))).toContain('local');
 });
 
 it('loses the writes of a primary that is cut off', async () => {

@@ -9,6 +9,7 @@ import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { pendingTunnelChecks, expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
 import type { OtherEngine } from './other-engine.ts';
+import { expectWrites } from '../engine/expect-safe.ts';
 
 /** The ways to break a node, each with its repair and with what Quorate must show meanwhile. */
 const faults = {
@@ -97,7 +98,7 @@ export function testLabLifecycle(
     await expectQuorateSucceeds('snapshot', 'restore', lab, 'saved', '--yes');
     await expectLabWorks('restored');
     const rows = await retryInNode(lab, victim, read);
-    expect(rows).toContain('deployed');
+    expectWrites(rows).toContain('deployed');
     expect(rows).not.toContain('unsaved');
   }
 
