@@ -82,9 +82,10 @@ export const longParts = [
     name: 'operations',
     files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
       engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/operations-killed engine/prove
-      engine/node-base-others engine/run-example engine/postgres-data-migrations endurance/kill-ovn-raft
-      endurance/hunt e2e/toy e2e/desktop-stand-in`,
+      engine/node-base-others engine/run-example endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
   },
+  { name: 'guard', files: 'engine/guard-*' },
+  { name: 'data', files: 'engine/data-* engine/postgres-data* engine/*-data', packages: keyring },
   {
     name: 'engines',
     files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab engine/snapshot-staging',

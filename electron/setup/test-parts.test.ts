@@ -58,6 +58,12 @@ it('runs the cases of every recipe in `test:long`, and names no file that does n
   expect(named.filter((files) => filesMatching({ name: '', files }, root).length === 0)).toEqual([]);
 });
 
+it('runs every test of the guard and of loads in `test:long`, each in one part', () => {
+  const long = longParts.flatMap((part) => filesMatching(part, root));
+  expect(long).toEqual(expect.arrayContaining(containerTests(root).filter((path) => /\b(guard|data)\b/.test(path))));
+  expect(long).toEqual([...new Set(long)]);
+});
+
 it('builds the images of all recipes for their exported scripts, also those of folders', () => {
   const images = [
     ...[...recipes.values()].map(({ image }) => image),
