@@ -10,7 +10,7 @@ export function addDataVerbs(program: Command, runner: Pick<CommandRunner, 'with
     .argument('<lab>')
     .argument(
       '<file...>',
-      "dumps or backups in the product's own format, loaded in the order given; folders and archives work too",
+      "dumps or backups in the product's own format, loaded in the order given, but migrations in their tool's order; folders and archives work too",
     )
     .option('--add', 'load on top of the existing data instead of replacing it')
     .option('--ignore-errors', 'load the rest even if errors in the files cause data to be lost')

@@ -86,13 +86,16 @@ sub finish {
 sub advice {
   my @errors = @_;
   my ($first) = grep { $_->{kind} eq 'loss' } @errors or return;
+  my $lacks_extension = 'The lab only has the extensions that come with PostgreSQL 17.';
+  return $first->{fix} if $first->{fix};
+  return $first->{tag} eq 'CREATE EXTENSION' ? $lacks_extension : "Any error also stops $first->{tool}. Correct the migration, or first load what it needs."
+    if $first->{tool};
   return 'If the file is not UTF-8, name its encoding in its first line, for example `\encoding LATIN1`.' if $first->{state} eq '22021';
   return 'If the file only has rows, load both files with the schema first, or add it to the tables of the lab (`--add`).'
     if $first->{state} =~ /\A(?:42P01|3F000)\z/ && $first->{tag} !~ /\ADROP/ && !Operation::is_adding();
   return "The lab already has some of these rows. Remove them from the file or from the lab." if $first->{state} eq '23505' && Operation::is_adding();
   return 'Load the folder with the script and the files that it reads, which need relative paths and `\copy`.' if $first->{message} =~ /No such file/;
-  return 'The lab only has the extensions that come with PostgreSQL 17.'
-    if $first->{state} =~ /\A42(?:704|883)\z/ && grep { $_->{tag} eq 'CREATE EXTENSION' } @errors;
+  return $lacks_extension if $first->{state} =~ /\A42(?:704|883)\z/ && grep { $_->{tag} eq 'CREATE EXTENSION' } @errors;
   return;
 }
 

@@ -7,31 +7,50 @@ use File::Basename qw(basename dirname);
 use List::Util qw(sum0 uniq);
 
 my $script_name    = qr/\.(?:p?sql|pgsql|ddl|dump|dmp|backup)(?:\.gz)?\z/i;
-my $companion_name = qr/\.(?:csv|tsv|json|md)\z/i;
+my $companion_name = qr/\.(?:csv|tsv|json|md|toml)\z/i;
 my $conversions    = 0;
 
-# Each input has a `name`, a `path`, the `folder` of its relative paths, a `format`, its `bytes`, and the `scan` of its text.
+# Each input has a `name`, a `path`, the `folder` of its relative paths, a `format`, its `bytes`, and the `scan` of its text. A migration also
+# has its `tool`.
 sub find {
-  my @paths = @_ > 1 ? Migrations::without_down_files(@_) : @_;
-  my (@inputs, @others);
-  for my $path (@paths) {
-    my $is_folder = -d $path && !-f "$path/toc.dat";
-    for my $file ($is_folder ? Migrations::in_flyway_order(in_order(Migrations::without_down_files(files_in($path)))) : $path) {
-      my $name = $is_folder ? substr $file, length "$path/" : basename($file);
-      my $is_input = $is_folder ? $file =~ $script_name && -s $file || archive_format($file) : @paths == 1 || $file !~ $companion_name && -s $file;
-      if ($is_input) { push @inputs, describe($file, $name, $is_folder || @paths > 1 ? $name : 'it') }
-      else           { push @others, $name }
-    }
-  }
-  @inputs or die "it has no SQL file and no dump of PostgreSQL\n";
+  my @paths = @_;
+  my @files = map { files_of_argument($_) } @paths;
+  my $is_lone_file = @files == 1 && $files[0]{is_listed};
+  @files = $is_lone_file ? Migrations::arrange_lone(@files) : Migrations::arrange(@files);
+  my $has_migrations = grep { $_->{history} } @files;
+  my (@chosen, @others);
+  push @{ is_input($_, $is_lone_file, $has_migrations) ? \@chosen : \@others }, $_ for @files;
+  Migrations::refuse_code(@files) unless grep { !MigrationTools::is_code($_->{path}) } @chosen;
+  @chosen or die "it has no SQL file and no dump of PostgreSQL\n";
+  Migrations::report(@chosen);
+  # Flyway's callbacks are among the files more than once.
+  my %described;
+  my @inputs = map { $described{$_} //= describe($_, $is_lone_file ? 'it' : $_->{name}) } MigrationVersions::with_table(@chosen);
   my $references = join "\n", map { @{ $_->{scan}{references} } } @inputs;
-  my @unused     = grep { index($references, basename($_)) < 0 } @others;
+  my @unused     = grep { index($references, basename($_)) < 0 } map { $_->{name} } @others;
   Report::left_out(Report::names(@unused), 'Only SQL files, dumps and the files that they read are loaded.') if @unused;
   @inputs = without_included(@inputs) or die "its scripts only include each other\n";
-  Report::line(note => "The migrations have the comments of $_, so only their way up is applied.") for uniq map { $_->{migration_tool} // () } @inputs;
-  Report::line(note => 'The files are read in this order: ' . Report::names(map { $_->{name} } @inputs) . '.') if @inputs > @paths;
+  my @names = map { $_->{name} } grep { !$_->{is_generated} } @inputs;
+  Report::line(note => 'The files are read in this order: ' . Report::names(@names) . '.') if @names > @paths || $has_migrations > 1;
   return @inputs;
 }
+
+sub files_of_argument {
+  my ($path) = @_;
+  return { path => $path, name => basename($path), argument => $path, is_listed => 1 } unless -d $path && !-f "$path/toc.dat";
+  return map { +{ path => $_, name => substr($_, length "$path/"), argument => $path } } in_order(files_in($path));
+}
+
+# A shell's `*` also lists the settings and programs that lie among migrations.
+sub is_input {
+  my ($file, $is_lone_file, $has_migrations) = @_;
+  my $path = $file->{path};
+  return 1 if $is_lone_file || $file->{history};
+  return $path !~ $companion_name && -s $path if $file->{is_listed} && !$has_migrations;
+  return is_script_or_dump($path);
+}
+
+sub is_script_or_dump { $_[0] =~ $script_name && -s $_[0] || archive_format($_[0]) }
 
 sub files_in {
   my ($folder) = @_;
@@ -41,9 +60,11 @@ sub files_in {
 
 # Roles come first, then schemas, other files, rows and constraints. Numbered files keep the order of their numbers.
 sub in_order {
-  my %keys = map { $_ => rank(basename($_)) . lc s/(\d+)/sprintf '%020s', $1/ger } @_;
+  my %keys = map { $_ => rank(basename($_)) . natural_key($_) } @_;
   return sort { $keys{$a} cmp $keys{$b} or $a cmp $b } @_;
 }
+
+sub natural_key { lc $_[0] =~ s/(\d+)/sprintf '%020s', $1/ger }
 
 sub rank {
   local ($_) = @_;
@@ -84,8 +105,9 @@ sub archive_format {
 }
 
 sub describe {
-  my ($path, $name, $subject) = @_;
-  my $input = { name => $name, subject => $subject, path => realpath($path), folder => realpath(dirname($path)) };
+  my ($file, $subject) = @_;
+  my $path  = $file->{path};
+  my $input = { %$file, subject => $subject, path => realpath($path), folder => realpath(dirname($path)) };
   convert($input, 'is a damaged gzip file', qw(gzip -dcq)) if -f $path && start_of($path) =~ /\A\x1f\x8b/;
   if (my $format = archive_format($input->{path})) { describe_archive($input, $format) }
   else                                             { describe_script($input) }
@@ -138,7 +160,7 @@ sub link_large_objects {
 
 sub describe_script {
   my ($input) = @_;
-  -s $input->{path} or die "$input->{subject} is empty\n";
+  -s $input->{path} or $input->{history} or die "$input->{subject} is empty\n";
   my $start = start_of($input->{path});
   my $utf16 = $start =~ /\A(?:\xff\xfe|\xfe\xff)/ ? 'UTF-16' : $start =~ /\A(?:[\t-~]\0){8}/ ? 'UTF-16LE' : $start =~ /\A(?:\0[\t-~]){8}/ ? 'UTF-16BE' : '';
   convert($input, 'is damaged UTF-16', 'iconv', '-f', $utf16, '-t', 'UTF-8') if $utf16;
@@ -146,19 +168,29 @@ sub describe_script {
   die "$input->{subject} is an archive that was converted to UTF-16, as PowerShell's `>` does. Write it with `pg_dump --file`\n" if $start =~ /\APGDMP/;
   die "$input->{subject} is a dump of $1, not of PostgreSQL\n" if $start =~ /^-- (MySQL|MariaDB) dump \d/m && $start =~ /`/;
   die "$input->{subject} is not a dump of PostgreSQL\n" if $start =~ /\0/;
-  my $scan = $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
-  keep_way_up($input, @{ $scan->{sections} }) if @{ $scan->{sections} };
-  $input->{format}  = $scan->{tool} ? "$scan->{tool}, SQL" : 'SQL';
+  $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
+  Migrations::recognise_late($input);
+  rewrite_migration($input) if $input->{tool} && !MigrationTools::traits($input->{tool})->{uses_psql};
+  $input->{format}  = $input->{scan}{tool} ? "$input->{scan}{tool}, SQL" : 'SQL';
   $input->{is_undo} = index($start, Undo::mark()) == 0;
   $input->{is_save} = index($start =~ s/\A\xef\xbb\xbf|\r//gr, Save::mark()) == 0;
   restore_encoding($input) if $utf16;
 }
 
-sub keep_way_up {
-  my ($input, @sections) = @_;
-  $input->{migration_tool} = $sections[0]{tool};
-  convert($input, 'cannot be split into its way up and its way down', qw(sed -e), Migrations::way_up_script(@sections));
-  $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
+sub rewrite_migration {
+  my ($input) = @_;
+  my $path = Operation::path('converted-' . ++$conversions);
+  my $out  = Operation::open_file('>', $path);
+  my $has_changed = MigrationText::rewrite($input, Operation::open_file('<', $input->{path}), $out);
+  close $out or die "$path cannot be written: $!\n";
+  if ($has_changed) {
+    Operation::require_free_disk();
+    chmod 0644, $path;
+    @$input{qw(path scan)} = ($path, Scan::of(Operation::open_file('<', $path)));
+  }
+  else { unlink $path }
+  # A migration that was pasted from a dump is no dump, and need not have its closing comment.
+  @{ $input->{scan} }{qw(tool open_dumps)} = ('', {});
 }
 
 # psql has to get the encoding that the script declares.

@@ -6,6 +6,9 @@ use File::Basename qw(basename);
 
 my $max_attempts = 50;
 
+# The errors of statements that would have worked outside of a transaction block.
+my $needs_autocommit = qr/\A(?:25001|2D000|55P04|55006)\z/;
+
 # Returns the `errors`, the state `before` the files, and the databases that a dump has `named` or that it was `aimed_at`.
 sub all {
   my ($inputs, $live, $stand_ins) = @_;
@@ -75,15 +78,19 @@ sub read_input {
   my ($reading, $input) = @_;
   my $target = target_of($reading, $input);
   my $errors = Errors->new($input->{name}, $reading->{unlisted});
+  $errors->add(loss => %$_) for @{ $input->{problems} // [] };
   my $needs_retry;
   my $log = ServerLog->new(sub {
     my ($error) = @_;
     $needs_retry = 1 if $reading->{may_retry} && $reading->{stand_ins}->learn($error);
+    ($needs_retry, $input->{in_transaction}) = (1, 0) if $reading->{may_retry} && $input->{in_transaction} && $error->{state} =~ $needs_autocommit;
     die "the node's disk is full\n" if $error->{state} eq '53100';
-    $errors->add($reading->{stand_ins}->explains($error) ? 'expected' : Errors::costs_data($error) ? 'loss' : 'error', %$error);
+    # A migration tool stops at any error.
+    my $kind = $reading->{stand_ins}->explains($error) ? 'expected' : $input->{tool} || Errors::costs_data($error) ? 'loss' : 'error';
+    $errors->add($kind, %$error, tool => $input->{tool});
   });
-  my $output = Operation::temporary_file();
-  my $pid    = start_reader($input, $target, $output);
+  my ($output, $results) = map { Operation::temporary_file() } 1, 2;
+  my $pid = start_reader($reading, $input, $target, $output, $results);
   my $monitor = sub {
     return Sandbox::signal('KILL', $pid) if $needs_retry;
     $log->follow;
@@ -98,6 +105,7 @@ sub read_input {
   if ($input->{is_archive}) { check_archive_end($input, $status, $output, $errors) }
   else                      { check_script_end($input, $status, $output, $errors, $log) }
   push @{ $reading->{errors} }, $errors->finish;
+  ($reading->{search_paths}{ $input->{history} }) = Process::text_of($results) =~ /(.*)\n\z/ if keeps_session($input);
   note_databases($reading, $input, @{ $log->{connections} });
   return 1;
 }
@@ -118,11 +126,28 @@ sub script_path {
 }
 
 sub start_reader {
-  my ($input, $database, $output) = @_;
+  my ($reading, $input, $database, $output, $results) = @_;
   my %options = (sandboxed => 1, err => $output, folder => $input->{folder}, env => { PGDATABASE => $database, PGOPTIONS => ServerLog::client_settings() });
   return Process::start(\%options, qw(pg_restore -w --dbname=user=postgres), $input->{path}) if $input->{is_archive};
-  return Process::start(\%options, qw(psql -Xqw -v VERBOSITY=terse), '--file=' . script_path($input));
+  my @steps = '--file=' . script_path($input);
+  # The savepoints let psql report each error once, and go on if the user ignores errors.
+  @steps = (qw(-v ON_ERROR_ROLLBACK=on -c BEGIN), @steps, qw(-c COMMIT)) if $input->{in_transaction};
+  my $history = $input->{history} // {};
+  my $path    = $reading->{search_paths}{$history};
+  if (($history->{schema} // 'public') ne 'public') {
+    my $schema = Session::identifier($history->{schema});
+    unshift @steps, '-c', "CREATE SCHEMA IF NOT EXISTS $schema; SET search_path = $schema, public";
+  }
+  if (keeps_session($input)) {
+    unshift @steps, '-c', "SELECT set_config('search_path', " . Session::literal($path) . ', false)' if defined $path;
+    push @steps, '-At', '-c', 'SHOW search_path';
+    $options{out} = $results;
+  }
+  return Process::start(\%options, qw(psql -Xqw -v VERBOSITY=terse), @steps);
 }
+
+# Most tools apply all migrations through one connection, so that the search_path of one reaches the next.
+sub keeps_session { $_[0]{history} && !MigrationTools::traits($_[0]{tool})->{resets_session} }
 
 sub report_progress {
   my ($input, $pid) = @_;

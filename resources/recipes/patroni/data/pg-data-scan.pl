@@ -16,13 +16,13 @@ sub of {
   sysseek $file, 0, 0;
   my $status = Process::finish(Process::start({ sandboxed => 1, in => $file, out => $lines, err => $errors }, 'grep', '-anoP', $pattern));
   $status == 0 || $status == 1 << 8 or die Process::failure('grep', $status, $errors), "\n";
-  my $scan = { tool => '', includes => [], references => [], sections => [], map { $_ => {} } qw(open_dumps named_roles created_roles foreign_locales) };
+  my $scan = { tool => '', includes => [], references => [], map { $_ => {} } qw(open_dumps named_roles created_roles foreign_locales) };
   seek $lines, 0, 0;
   while (my $line = <$lines>) {
     (my $number, local $_) = $line =~ /\A(\d+):(.*?)\r*$/;
     note_markers($scan, $number);
     next if $scan->{open_copy};
-    push @{ $scan->{sections} }, Migrations::section_at($_, $number) unless $scan->{tool};
+    note_sections($scan) if /\A(?:--|#)/ && !$scan->{tool};
     note_files($scan);
     note_hints($scan);
   }
@@ -40,6 +40,12 @@ sub note_markers {
     $scan->{has_appended_dump} = 1 if !$cluster && $scan->{tool} eq 'pg_dumpall' && !$scan->{open_dumps}{pg_dumpall};
   }
   $scan->{has_version} = 1 if /\A(?:-- Dumped by pg_dump|\\restrict )/;
+}
+
+sub note_sections {
+  my ($scan) = @_;
+  $scan->{migration_tool} //= MigrationTools::tool_of_comment($_);
+  $scan->{directions}{ lc $1 } = 1 if /\A--[\s-]*(?:[+@!]\s*\w*[\s:]*|\w+:\s*)?(up|down)[\s:-]*\z/i;
 }
 
 sub note_files {
