@@ -43,7 +43,7 @@ export const pointHostToDatabaseCommand = (node: string, primary: PostgresServer
     node,
     'sed',
     '-i',
-    `s/^host .*/host     = ${node === primary.node ? 'localhost' : getOpenatticHostName(primary.node)}/; s/^port .*/${formatPortLine(primary)}/`,
+    `s/^host *=.*/host     = ${node === primary.node ? 'localhost' : getOpenatticHostName(primary.node)}/; s/^port *=.*/${formatPortLine(primary)}/`,
     databaseIniFile,
   );
 
@@ -69,12 +69,29 @@ export const setListenAddressCommands = (node: string, address: string): readonl
 
 /**
  * Step 3 of the guide: lets the hosts at these addresses log in. The lines go below `# IPv4 local connections:` in
- * `pg_hba.conf`.
+ * `pg_hba.conf`, or at its end if it lacks that comment.
  */
 export const allowHostsCommands = (node: string, addresses: readonly string[]): readonly NodeCommand[] => {
   const lines = addresses.map((address) => `host    openattic       openattic       ${`${address}/32`.padEnd(24)}md5`);
-  return editConfigFileCommands(node, 'pg_hba.conf', `/^# IPv4 local connections:/a ${lines.join('\\n')}`);
+  const addLines = `s|$|\\n${lines.join('\\n')}|`;
+  // The hold space notes that the comment was found.
+  const expression = `/^# IPv4 local connections:/{h;${addLines}}; \${x;/./{x;b};x;${addLines}}`;
+  return editConfigFileCommands(node, 'pg_hba.conf', expression);
 };
 
 export const restartPostgresCommand = (node: string): NodeCommand =>
   nodeCommand(node, 'systemctl', 'restart', 'postgresql');
+
+const settingsCapture = { name: 'database-settings', secret: true, hasUnknownFormat: true } as const;
+
+/**
+ * Builds the commands that give new hosts the whole `database.ini` of the primary's host, which may have been changed
+ * since the deploy.
+ */
+export const copyDatabaseIniCommands = (nodes: readonly string[], primary: PostgresServer): readonly NodeCommand[] => [
+  { ...nodeCommand(primary.node, 'base64', '-w0', databaseIniFile), capture: settingsCapture },
+  ...nodes.flatMap((node) => [
+    { ...nodeCommand(node, 'sh', '-c', `base64 -d >${databaseIniFile}`), stdin: [{ captured: settingsCapture.name }] },
+    pointHostToDatabaseCommand(node, primary),
+  ]),
+];

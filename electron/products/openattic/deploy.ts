@@ -14,6 +14,7 @@ import {
 } from '../postgres/server-state.ts';
 import {
   allowHostsCommands,
+  copyDatabaseIniCommands,
   installOpenatticCommand,
   setListenAddressCommands,
   readOpenatticPasswordCommand,
@@ -73,14 +74,22 @@ export function joinHostsSteps(lab: LabContext, primary: string, joiningNodes: r
   const joiningHostNames = formatList(joiningNodes.map(getOpenatticHostName));
   const joiningAddresses = joiningNodes.map((node) => getNodeHostAddress(lab, node));
   return [
-    commandsStep('password', `Step 2: read the password on ${getOpenatticHostName(primary)}`, [
-      [readOpenatticPasswordCommand(primary)],
-    ]),
-    commandsStep(
-      'remote',
-      `Step 2: configure the database on ${joiningHostNames}`,
-      joiningNodes.map((node) => [writeDatabaseIniCommand(node, locateServer(lab, primary))]),
-    ),
+    ...(lab.view === null
+      ? [
+          commandsStep('password', `Step 2: read the password on ${getOpenatticHostName(primary)}`, [
+            [readOpenatticPasswordCommand(primary)],
+          ]),
+          commandsStep(
+            'remote',
+            `Step 2: configure the database on ${joiningHostNames}`,
+            joiningNodes.map((node) => [writeDatabaseIniCommand(node, locateServer(lab, primary))]),
+          ),
+        ]
+      : [
+          commandsStep('remote', `Step 2: configure the database on ${joiningHostNames}`, [
+            copyDatabaseIniCommands(joiningNodes, locateServer(lab, primary)),
+          ]),
+        ]),
     commandsStep('database', `Step 3: let ${joiningHostNames} use the database on ${getOpenatticHostName(primary)}`, [
       [
         ...setListenAddressCommands(primary, getNodeHostAddress(lab, primary)),

@@ -33,13 +33,13 @@ export function planOpenatticHostRemoval(lab: LabContext & RemovalRequest): read
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
   // This cannot happen, because planning the removal of the PostgreSQL node has already refused the primary.
   if (primary === node) throw new LabError('internal', 'The host with the database would remove itself.');
+  const containerRemovalIndex = serverRemovalSteps.findIndex(({ kind }) => kind === 'remove-nodes');
   return [
     ...guardNodeLocalEntities(lab, ['volume'], getRemovalConsent(lab), 'Copy what you need, and delete them.'),
-    // The last of these steps removes the container. The host is removed from the list before that.
-    ...serverRemovalSteps.slice(0, -1),
+    ...serverRemovalSteps.slice(0, containerRemovalIndex),
     commandsStep('forget', `Remove ${getOpenatticHostName(node)} from the list of hosts`, [
       [nodeCommand(primary, 'oaconfig', 'hosts', 'delete', getOpenatticHostName(node))],
     ]),
-    ...serverRemovalSteps.slice(-1),
+    ...serverRemovalSteps.slice(containerRemovalIndex),
   ];
 }

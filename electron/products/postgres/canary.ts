@@ -6,19 +6,17 @@ import { findReplica } from '../../core/recipes/manual-promotion.ts';
 import { computeDataDigest } from './user-data.ts';
 import { createPostgresTestClient } from './test-client.ts';
 import {
-  anyStandby,
   asPostgres,
   awaitPostgresCommand,
-  followPrimaryCommand,
   pidFile,
   promotePostgresCommand,
   rewindCommand,
   psqlCommand,
-  startPostgresCommand,
   stopPostgresCommand,
   startPostgresUnitCommand,
 } from './commands.ts';
-import { setSynchronous } from './actions/synchronous.ts';
+import { resumeSynchronousCommand, suspendSynchronousCommands } from './actions/synchronous.ts';
+import { followPrimaryCommand, listStandbysToRepoint, restartAsStandbyCommands } from './standby-settings.ts';
 import { requirePostgresDatabase, locateServer } from './server-state.ts';
 
 /**
@@ -57,8 +55,10 @@ export const createPostgresClientSpec = (
     return [
       promotePostgresCommand(candidate),
       // Turn off synchronous replication, because no standby is left to confirm the new primary's commits.
-      ...(wouldBlockCommits ? [disableSynchronous(candidate)] : []),
-      ...otherStandbys.map((node) => followPrimaryCommand(node, locateServer(drill, candidate))),
+      ...(wouldBlockCommits ? suspendSynchronousCommands(candidate) : []),
+      ...listStandbysToRepoint(requirePostgresDatabase(drill), otherStandbys).map((node) =>
+        followPrimaryCommand(node, locateServer(drill, candidate)),
+      ),
       ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
@@ -69,16 +69,14 @@ export const createPostgresClientSpec = (
     const wasPromoted = executedCommands.some((command) => isSameCommand(command, promotePostgresCommand(candidate)));
     if (!wasPromoted) return [];
     const { target } = drill;
-    const synchronousOffCommands = executedCommands.filter((command) =>
-      isSameCommand(command, disableSynchronous(candidate)),
-    );
+    const [, turnOffSynchronous] = suspendSynchronousCommands(candidate);
+    const wasSynchronous = executedCommands.some((command) => isSameCommand(command, turnOffSynchronous));
+    const [server, primary] = [locateServer(drill, target), locateServer(drill, candidate)];
     return [
       awaitPostgresCommand(target),
       stopPostgresCommand(target),
-      rewindCommand(locateServer(drill, target), locateServer(drill, candidate)),
-      startPostgresCommand(locateServer(drill, target)),
-      // Undo each command with which the promotion turned synchronous replication off.
-      ...synchronousOffCommands.map(() => setSynchronous(candidate, anyStandby)),
+      ...restartAsStandbyCommands(server, primary, rewindCommand(server, primary)),
+      ...(wasSynchronous ? [resumeSynchronousCommand(candidate, target)] : []),
       ...repointClients(drill, [target], candidate),
     ];
   },
@@ -86,8 +84,8 @@ export const createPostgresClientSpec = (
 
 /**
  * Returns the commands that block and unblock writes on a primary, for a switchover. The block makes new sessions
- * read-only, and libpq skips such a server. After a switchover no unblocking is needed, since `pg_rewind` copies the
- * new primary's settings.
+ * read-only, and libpq skips such a server. After a switchover no unblocking is needed, since the server's restart
+ * as a standby removes the block.
  */
 const buildWriteBlockCommands = (node: string) => ({
   block: [
@@ -105,8 +103,6 @@ const buildWriteBlockCommands = (node: string) => ({
 /** Returns the nodes other than the drill's target that are running and connected, so that commands reach them. */
 const listReachableNodes = ({ view, target }: DrillRequest) =>
   view.nodes.filter(({ name, state, cut }) => name !== target && state === 'running' && !cut).map(({ name }) => name);
-
-const disableSynchronous = (node: string) => setSynchronous(node, '');
 
 const isSameCommand = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.stringify(b);
 /** Whether replication is synchronous. `commitsNeed` lists the standbys that commits wait for, and is only set then. */

@@ -148,14 +148,6 @@ export const rewindCommand = (
     ...[`--source-server=${buildPrimaryConninfo(primary)} dbname=postgres`, '--write-recovery-conf', ...options],
   );
 
-/** Builds the command that makes a running standby follow a primary. */
-export const followPrimaryCommand = (node: string, primary: PostgresServer) =>
-  psqlCommand(
-    node,
-    `ALTER SYSTEM SET primary_conninfo = '${buildPrimaryConninfo(primary)}'`,
-    'SELECT pg_reload_conf()',
-  );
-
 /** Builds the command that waits until the server of a starting node accepts sessions. */
 export const awaitPostgresCommand = (node: string) => nodeCommand(node, 'await-server');
 

@@ -24,7 +24,9 @@ import {
   startPostgresCommand,
   writePasswordsCommands,
   writeReplicationSettingsCommand,
+  postgresDataFolder,
 } from './commands.ts';
+import { adaptCopiedSettingsCommand } from './standby-settings.ts';
 import { postgresHealthStep } from './health-step.ts';
 import {
   requirePostgresDatabase,
@@ -85,7 +87,7 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
         `Create what is missing on ${primary}`,
         isNewPrimary ? [] : [createMissingRolesAndDatabase(lab, primary)],
       ),
-      ...(addsStandbysToExistingPrimary ? [capturePasswordsStep(primary), readConfigFilesStep(primary)] : []),
+      ...(addsStandbysToExistingPrimary ? [readConfigFilesStep(primary)] : []),
       createStandbysStep(lab, primary, newStandbys, { adoptsSettings: !isNewPrimary }),
     ),
     postgresHealthStep(nodes),
@@ -100,14 +102,10 @@ const isSynchronous = ({ settings }: LabRequest): boolean => settings['synchrono
 export const withoutEmptySteps = (...candidates: readonly Step[]): readonly Step[] =>
   candidates.filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 
-/** Returns the step that captures the lab's passwords on the primary, for a new standby. */
-export const capturePasswordsStep = (primary: string, clientRole = appRoleName): Step =>
-  commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswordsCommands(primary, clientRole)]);
-
 /**
  * Returns the step that copies the primary's data to new standbys and starts them. With `adoptsSettings`, the standbys
- * also take over the primary's configuration. Earlier steps must have captured the passwords and, with
- * `adoptsSettings`, the primary's configuration files.
+ * also take over the primary's configuration. Earlier steps must have captured the passwords or, with
+ * `adoptsSettings`, the primary's files.
  */
 export function createStandbysStep(
   lab: LabContext,
@@ -120,9 +118,16 @@ export function createStandbysStep(
     `Copy the database to ${formatList(standbys)}`,
     standbys.map((node) => [
       ...configureNode(lab, node, user),
-      ...(adoptsSettings ? installConfigFilesCommands(lab, primary, node) : []),
-      ...writePasswordsCommands(node, user),
+      ...(adoptsSettings ? installConfigFilesCommands(lab, primary, node) : writePasswordsCommands(node, user)),
       baseBackupCommand(node, locateServer(lab, primary)),
+      ...(adoptsSettings
+        ? [
+            adaptCopiedSettingsCommand(
+              { ...locateServer(lab, node), dataFolder: postgresDataFolder },
+              locateServer(lab, primary),
+            ),
+          ]
+        : []),
       startNewPostgresCommand(node),
     ]),
     { timeout: 180_000 },

@@ -1,9 +1,17 @@
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
-import { commandsStep } from '../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
-import { asPostgres, buildPrimaryConninfo, postgresConfigFolder, postgresDataFolder } from './commands.ts';
+import {
+  asPostgres,
+  buildPrimaryConninfo,
+  clientPasswordFile,
+  postgresConfigFolder,
+  postgresDataFolder,
+  replicatorPasswordFile,
+} from './commands.ts';
 import { getNodeHostAddress, locateServer } from './server-state.ts';
+import { standbyLimits } from './standby-settings.ts';
 
 /**
  * Holds the primary's configuration files between two steps. They are treated as a secret, because they can contain
@@ -11,11 +19,19 @@ import { getNodeHostAddress, locateServer } from './server-state.ts';
  */
 const configFilesCapture = { name: 'settings', secret: true, hasUnknownFormat: true } as const;
 
+/** The password files, each with the user who owns it. They can have lines for more roles than a deploy creates. */
+const passwordFiles = [
+  { path: replicatorPasswordFile, runAs: asPostgres },
+  { path: clientPasswordFile, runAs: nodeCommand },
+];
+
+/** Root's `psql` also works if the superuser needs a password, which is then in root's password file. */
+const bashAsRoot = (node: string, script: string) => nodeCommand(node, 'bash', '-eo', 'pipefail', '-c', script);
 const bashAsPostgres = (node: string, script: string) => asPostgres(node, 'bash', '-eo', 'pipefail', '-c', script);
 
 /**
- * Returns the step that captures the primary's configuration files for a new standby. Debian keeps them outside the
- * data directory, so `pg_basebackup` only copies what `ALTER SYSTEM` has set.
+ * Returns the step that captures the primary's configuration and password files for a new standby. Debian keeps them
+ * outside the data directory, so `pg_basebackup` only copies what `ALTER SYSTEM` has set.
  */
 export const readConfigFilesStep = (primary: string): Step =>
   commandsStep('settings', `Read the settings on ${primary}`, [
@@ -24,6 +40,10 @@ export const readConfigFilesStep = (primary: string): Step =>
         ...bashAsPostgres(primary, `tar -C ${postgresConfigFolder} --ignore-failed-read -cz . | base64 -w0`),
         capture: configFilesCapture,
       },
+      ...passwordFiles.map(({ path, runAs }) => ({
+        ...runAs(primary, 'base64', '-w0', path),
+        capture: { ...configFilesCapture, name: path },
+      })),
     ],
   ]);
 
@@ -47,6 +67,16 @@ export function installConfigFilesCommands(lab: LabContext, primary: string, nod
     // The extracted files belong to postgres, even those that root owned on the primary. Group write permission lets
     // root edit them in a node with an older image too, where it cannot bypass file modes.
     bashAsPostgres(node, `chmod g+w ${postgresConfigFolder}/*.conf ${postgresConfigFolder}/conf.d/*.conf`),
+    // The first line that matches applies, so the node's own lines come last.
+    ...passwordFiles.map(({ path, runAs }) => ({
+      ...runAs(
+        node,
+        'sh',
+        '-ec',
+        `umask 077; own=$(cat ${path} 2>/dev/null || :); { base64 -d; printf '\\n%s\\n' "$own"; } | awk 'NF && !seen[$0]++' >${path}`,
+      ),
+      stdin: [{ captured: path }],
+    })),
   ];
 }
 
@@ -54,8 +84,8 @@ export function installConfigFilesCommands(lab: LabContext, primary: string, nod
  * A script that fails if a limit such as `max_connections` is lower in the primary's configuration files than in its
  * running server. A new standby starts from those files, and refuses to start with a lower limit than its primary has.
  */
-const checkLimitsScript = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
-  stored=$(/usr/lib/postgresql/17/bin/postgres -D ${postgresConfigFolder} -C $name)
+const checkLimitsScript = `for name in ${standbyLimits}; do
+  stored=$(runuser -u postgres -- /usr/lib/postgresql/17/bin/postgres -D ${postgresConfigFolder} -C $name)
   running=$(psql -XAtc "SHOW $name")
   [ "$stored" -ge "$running" ] || { echo "$name is $stored in the settings, but $running until the primary restarts."; exit 1; }
 done`;
@@ -78,13 +108,13 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   const checkLogin = bashAsPostgres(primary, loginScript);
   // Fails if the query prints anything.
   const checkObstacles = {
-    ...bashAsPostgres(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
+    ...bashAsRoot(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
     stdin: [obstaclesQuery],
   };
   return commandsStep(
     'check',
     `Check that ${node} can copy the database`,
-    [[checkObstacles, bashAsPostgres(primary, checkLimitsScript), checkLogin]],
+    [[checkObstacles, bashAsRoot(primary, checkLimitsScript), checkLogin]],
     {
       isCheck: true,
       explainFailure: (output, command, timedOut) =>

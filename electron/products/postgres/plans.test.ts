@@ -94,8 +94,10 @@ describe('promote', () => {
     expect(plan('promote', three, 'node-2')).toEqual([
       'node-1: pg_ctl stop',
       'node-2: pg_ctl promote',
-      'node-3: psql -c',
+      'node-3: bash -eo',
+      'node-1: sh -c',
       'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
+      'node-1: bash -eo',
       'node-1: systemctl start',
     ]);
   });
@@ -149,7 +151,9 @@ describe('rejoin', () => {
     expect(plan('rejoin', split, 'node-1')).toEqual([
       'node-1: pg_ctl stop',
       'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
+      'node-1: sh -c',
       'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
+      'node-1: bash -eo',
       'node-1: systemctl start',
     ]);
     expect(plan('rejoin', split, 'node-1', { how: 'copy' }).slice(1, 3)).toEqual([
@@ -167,7 +171,7 @@ it('never removes the only primary, or a standby that commits wait for', () => {
   const remove = (present: ReturnType<typeof lab>, name: string) => () =>
     postgres.planRemoveMember({ ...present, node: name, force: true });
   expect(remove(three, 'node-1')).toThrow('node-1 is the primary.');
-  expect(remove(three, 'node-2')().map(({ id }) => id)).toEqual(['compare', 'remove:node-2']);
+  expect(remove(three, 'node-2')().map(({ id }) => id)).toEqual(['compare', 'remove:node-2', 'slot']);
   const waiting = lab(
     postgresPrimaryFacts('node-1', [2], { synchronous: 'ANY 1 (*)' }),
     postgresStandbyFacts('node-2', 1),
@@ -188,12 +192,32 @@ describe('a drill', () => {
       expect.stringMatching(/^node-3: .*host=172\.28\.0\.12/),
     ]);
     const back = lines(canary.buildRejoinCommands?.(drill, promoted));
-    expect(back.map((line) => /await-server|stop|pg_rewind|start/.exec(line)?.[0])).toEqual([
+    expect(back.map((line) => /await-server|stop|umask|pg_rewind|create-slot|start/.exec(line)?.[0])).toEqual([
       'await-server',
       'stop',
+      'umask',
       'pg_rewind',
+      'create-slot',
       'start',
     ]);
     expect(canary.buildRejoinCommands?.(drill, [])).toEqual([]);
+  });
+
+  it('runs the commands of the action promote', () => {
+    const promoted = canary.buildPromoteCommands?.(drill) ?? [];
+    const ofAction = planSteps('promote', three, 'node-2').flatMap((step) =>
+      step.kind === 'commands' ? step.chains.flat() : [],
+    );
+    expect(ofAction).toEqual(expect.arrayContaining([...promoted]));
+  });
+
+  it('leaves a cascading standby with its source', () => {
+    const cascade = lab(
+      postgresPrimaryFacts('node-1', [2, 3]),
+      postgresStandbyFacts('node-2', 1),
+      postgresStandbyFacts('node-3', 1),
+      postgresStandbyFacts('node-4', 3),
+    );
+    expect(plan('promote', cascade, 'node-2').filter((line) => /^node-[34]/.test(line))).toEqual(['node-3: bash -eo']);
   });
 });

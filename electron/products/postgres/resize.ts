@@ -8,12 +8,19 @@ import { getRemovalConsent } from '../../core/recipes/losses.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { findReplica } from '../../core/recipes/manual-promotion.ts';
 import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
-import { createStandbysStep, postgresNodeKind, capturePasswordsStep } from './deploy.ts';
+import { createStandbysStep, postgresNodeKind } from './deploy.ts';
 import { postgresHealthStep } from './health-step.ts';
-import { requirePostgresDatabase, getPostgresNodeAddresses, requirePrimaryNode, locateServer } from './server-state.ts';
+import {
+  requirePostgresDatabase,
+  getNodeHostAddress,
+  getPostgresNodeAddresses,
+  requirePrimaryNode,
+  locateServer,
+} from './server-state.ts';
 import type { RemovalRequest } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
-import { startPostgresCommand } from './commands.ts';
+import { psqlCommand, startPostgresCommand } from './commands.ts';
+import { getSlotName } from './standby-settings.ts';
 import { checkBaseBackupStep, readConfigFilesStep } from './new-standby.ts';
 
 /** Plans adding a node to a PostgreSQL lab as another standby. */
@@ -34,7 +41,6 @@ export function planStandbyAddition(lab: LabContext & { readonly node: string })
   return [
     checkBaseBackupStep(lab, primary, node),
     nodesStep(request, [getPostgresNodeAddresses(lab, node)], postgresNodeKind(image)),
-    capturePasswordsStep(primary),
     readConfigFilesStep(primary),
     createStandbysStep(lab, primary, [node], { adoptsSettings: true }),
     postgresHealthStep([node]),
@@ -44,7 +50,7 @@ export function planStandbyAddition(lab: LabContext & { readonly node: string })
 type RemovalContext = LabContext & RemovalRequest;
 
 /**
- * Plans removing a node from a PostgreSQL lab. The other servers need no change, because none has a list of standbys.
+ * Plans removing a node from a PostgreSQL lab. The other standbys need no change.
  * @throws LabError 'input/invalid' with field `node` for the last node, the only primary, and a standby that commits
  *   wait for
  */
@@ -68,7 +74,30 @@ export function planPostgresNodeRemoval(lab: RemovalContext): readonly Step[] {
   return [
     ...guardCommits(lab, database),
     { kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] },
+    ...(lab.isReplaced === true || findReplica(database, node)?.kind === 'none'
+      ? []
+      : dropSlotSteps(
+          lab,
+          leaders.filter((leader) => leader !== node),
+        )),
   ];
+}
+
+/**
+ * Returns the step that drops the slot with a removed standby's name, for which a primary would keep its WAL forever.
+ */
+function dropSlotSteps(lab: RemovalContext, primaries: readonly string[]): readonly Step[] {
+  const { node } = lab;
+  // The primary may not have noticed yet that the standby is gone.
+  const ownSlot = `FROM pg_replication_slots WHERE slot_name = '${getSlotName(node)}'`;
+  const statements = [
+    `SELECT pg_terminate_backend(active_pid, 5000) ${ownSlot} AND active_pid IN (SELECT pid FROM pg_stat_replication WHERE client_addr = '${getNodeHostAddress(lab, node)}')`,
+    `SELECT pg_drop_replication_slot(slot_name) ${ownSlot} AND NOT active`,
+  ];
+  const chains = primaries.map((primary) => [psqlCommand(primary, ...statements)]);
+  return chains.length === 0
+    ? []
+    : [commandsStep('slot', `Drop the replication slot of ${node}, if it had one`, chains)];
 }
 
 /** Returns the guard steps that check that another node has every commit of the node to be removed. */

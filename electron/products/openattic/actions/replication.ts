@@ -10,7 +10,8 @@ import {
   capturePasswordsCommands,
   reloadPostgresCommand,
 } from '../../postgres/commands.ts';
-import { createStandbysStep, capturePasswordsStep } from '../../postgres/deploy.ts';
+import { createStandbysStep } from '../../postgres/deploy.ts';
+import { readConfigFilesStep } from '../../postgres/new-standby.ts';
 import { requireRunningActionNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
 import { requirePrimaryToFollow, rejoinAction } from '../../postgres/actions/rejoin.ts';
@@ -55,8 +56,9 @@ export const addStandbyAction = nodeAction({
     // If the primary has the only replica, it is not yet set up for replication.
     const isFirstStandby = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
-      isFirstStandby ? preparePrimaryStep(primary) : capturePasswordsStep(primary, openatticDatabaseName),
-      createStandbysStep(actionRequest, primary, [node], { user: openatticDatabaseName }),
+      ...(isFirstStandby ? [preparePrimaryStep(primary)] : []),
+      readConfigFilesStep(primary),
+      createStandbysStep(actionRequest, primary, [node], { user: openatticDatabaseName, adoptsSettings: true }),
       {
         kind: 'wait',
         id: 'settled',

@@ -10,13 +10,14 @@ import type { ReplicaComparer } from '../../../core/recipes/guard/replica-compar
 import { runGuard } from '../../../core/recipes/guard/guard.ts';
 import { getActionConsent } from '../../../core/recipes/losses.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
-import { asPostgres, rewindCommand, startPostgresCommand, stopPostgresCommand } from '../commands.ts';
+import { asPostgres, rewindCommand, stopPostgresCommand } from '../commands.ts';
 import { describeCommitLoss, readWalState, readStoppedWalState } from '../replicas/compare.ts';
 import { endsBeforeFork, computeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
 import { awaitWalCatchUp, postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import { queryWalState } from '../replicas/read-wal-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
-import { checkReplicationLogin, ensureReplicationSlot } from './standby-steps.ts';
+import { checkReplicationLogin, } from './standby-steps.ts';
+import { restartAsStandbyCommands } from '../standby-settings.ts';
 import { locateServer } from '../server-state.ts';
 
 /** The nodes that take part in the promotion of a standby (the candidate), grouped by what happens to them. */
@@ -223,9 +224,8 @@ export function recheckCandidateStep({
 }
 
 /**
- * Returns the step after the promotion that lets the other servers follow the new primary. It creates missing
- * replication slots. It also rewinds each standby that has WAL beyond the fork, the point at which the new primary's
- * history diverges from the standby's.
+ * Returns the step after the promotion that rewinds each standby that has WAL beyond the fork, the point at which the
+ * new primary's history diverges from the standby's.
  */
 export function unblockFollowersStep({
   actionRequest,
@@ -237,8 +237,6 @@ export function unblockFollowersStep({
   return procedureStep('unblock', `Check that ${formatList(futureFollowers)} can follow`, async (operator) => {
     const summaryLines: string[] = [];
     for (const follower of futureFollowers) {
-      const slotName = await ensureReplicationSlot(operator, follower, newPrimary);
-      if (slotName !== null) summaryLines.push(`${follower} has its slot ${slotName}.`);
       // A follower is a standby or an old primary. Only standbys are rewound in this step.
       if (!standbys.includes(follower)) continue;
       const replicaState = await queryWalState(operator, follower);
@@ -252,10 +250,10 @@ export function unblockFollowersStep({
         consent: getActionConsent('rejoin', { ...actionRequest, node: follower }),
         advice: `${newPrimary} is the primary now. Save them first.`,
       });
+      const [server, primary] = [locateServer(actionRequest, follower), locateServer(actionRequest, newPrimary)];
       for (const command of [
         stopPostgresCommand(follower),
-        rewindCommand(locateServer(actionRequest, follower), locateServer(actionRequest, newPrimary)),
-        startPostgresCommand(locateServer(actionRequest, follower)),
+        ...restartAsStandbyCommands(server, primary, rewindCommand(server, primary)),
       ])
         await operator.run(command);
       summaryLines.push(`${follower} was ahead of ${newPrimary}, and was rewound.`);

@@ -13,15 +13,14 @@ import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import {
   asPostgres,
-  followPrimaryCommand,
   killPostgresCommand,
   promotePostgresCommand,
   restartPostgresImmediatelyCommand,
   rewindCommand,
   psqlCommand,
-  startPostgresCommand,
   type PostgresServer,
 } from '../commands.ts';
+import { followPrimaryCommand, listStandbysToRepoint, restartAsStandbyCommands } from '../standby-settings.ts';
 import { withoutEmptySteps } from '../deploy.ts';
 import { describeStandbyProblem, replicationStatusCommand } from '../health-step.ts';
 import { getNodeHostAddress, locateServer } from '../server-state.ts';
@@ -81,7 +80,7 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
     ...fenceSteps(promotion),
     promoteStep(newPrimary),
     ...withoutEmptySteps(followStep(promotion, newPrimary)),
-    // Creates the followers' replication slots, and rewinds each standby whose WAL has diverged.
+    // Rewinds each standby whose WAL has diverged.
     ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
     waitUntilSettledStep(promotion),
   ];
@@ -113,16 +112,18 @@ function promoteStep({ node: candidate, dataFolder }: PostgresServer): Step {
  * (`pg_rewind`) and started as standbys.
  */
 function followStep(promotion: PromotionParticipants, newPrimary: PostgresServer): Step {
-  const { actionRequest, candidate, oldPrimaries, standbys, futureFollowers } = promotion;
+  const { actionRequest, candidate, oldPrimaries, standbys, futureFollowers, database } = promotion;
   const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
   return commandsStep(
     'follow',
     `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${candidate}`,
     [
-      ...standbys.map((one) => [followPrimaryCommand(one, newPrimary)]),
+      ...listStandbysToRepoint(database, standbys).map((one) => [
+        followPrimaryCommand(one, newPrimary, futureFollowers.includes(one)),
+      ]),
       ...primariesToRewind
         .map((one) => locateServer(actionRequest, one))
-        .map((one) => [rewindCommand(one, newPrimary), startPostgresCommand(one)]),
+        .map((one) => restartAsStandbyCommands(one, newPrimary, rewindCommand(one, newPrimary))),
     ],
   );
 }

@@ -22,7 +22,8 @@ import { requirePostgresDatabase, requirePrimaryNode, locateServer } from '../se
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { requireRunningActionNode } from './guards.ts';
 import { planBaseBackupReplacement, planRewindReplacement } from './replace-data.ts';
-import { checkReplicationLogin, ensureReplicationSlot, stopServersStep } from './standby-steps.ts';
+import { checkReplicationLogin, stopServersStep } from './standby-steps.ts';
+import { keepSettingsCommand } from '../standby-settings.ts';
 import { refuseCutSource } from '../../../core/recipes/across-cuts.ts';
 import { findUnloggedLossOnPrimary } from '../unlogged.ts';
 import { planIsolatedRestart } from '../../../core/recipes/isolated-restart.ts';
@@ -95,7 +96,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     ...(isStopped ? [] : [stopServersStep(`Stop the server of ${node}`, [node])]),
     ...(mayAcceptWritesUntilStop ? [compareAgainStep] : []),
     ...stepsAfterStop,
-    checkReplicationSettingsStep(node, primary),
+    reportApplyDelayStep(node),
     waitForReplicationStep(database, node, primary),
   ];
 }
@@ -158,17 +159,10 @@ function planChecksBeforeReturn(rejoin: Rejoin, lossCheck: LossCheck): readonly 
   return steps;
 }
 
-/**
- * Returns the step that makes sure that the primary has the standby's replication slot, and reports any apply delay.
- */
-function checkReplicationSettingsStep(node: string, primary: string): Step {
-  return procedureStep('slot', `Check the settings that ${node} got from ${primary}`, async (operator) => {
-    const slot = await ensureReplicationSlot(operator, node, primary);
+function reportApplyDelayStep(node: string): Step {
+  return procedureStep('delay', `Check whether ${node} applies changes late`, async (operator) => {
     const delay = await operator.run(psqlQueryCommand(node, 'SHOW recovery_min_apply_delay'));
-    return [
-      ...(slot === null ? [] : [`${primary} has the slot ${slot}.`]),
-      ...(delay === '0' ? [] : [`${node} applies changes ${delay} late (recovery_min_apply_delay).`]),
-    ].join(' ');
+    return delay === '0' ? '' : `${node} applies changes ${delay} late (recovery_min_apply_delay).`;
   });
 }
 
@@ -253,6 +247,7 @@ function buildBlockWritesStep(actionRequest: NodeActionRequest, database: Databa
     }
     // Forget any server that this one replicated from earlier. After the reconnect, that server could otherwise send it
     // a timeline with which it could not start again.
+    await operator.run(keepSettingsCommand(locateServer(actionRequest, node)));
     await operator.run(psqlCommand(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
     return `${node} can only be read.`;
   });

@@ -1,13 +1,7 @@
 import type { Operator, Step } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import {
-  asPostgres,
-  baseBackupCommand,
-  postgresBinFolder,
-  rewindCommand,
-  startPostgresCommand,
-  type PostgresServer,
-} from '../commands.ts';
+import { asPostgres, baseBackupCommand, postgresBinFolder, rewindCommand, type PostgresServer } from '../commands.ts';
+import { restartAsStandbyCommands } from '../standby-settings.ts';
 import { findFork } from '../replicas/find-fork.ts';
 import { endsBeforeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
 import { listWalSegments, type LiveWalState } from '../replicas/read-wal-state.ts';
@@ -58,7 +52,7 @@ export function planBaseBackupReplacement(server: PostgresServer, primary: Postg
       commandsStep(
         'swap',
         `Start ${node} with the copy`,
-        [[shellCommand(`mv -T ${data} ${old} && mv -T ${copy} ${data}`), startPostgresCommand(server)]],
+        [restartAsStandbyCommands(server, primary, shellCommand(`mv -T ${data} ${old} && mv -T ${copy} ${data}`))],
         {
           ...rollbackOptions,
           undo: [shellCommand(`test ! -d ${old} || { ${stopCommand}; rm -rf ${data} && mv -T ${old} ${data}; }`)],
@@ -103,7 +97,7 @@ export function planRewindReplacement(
       commandsStep(
         'rejoin',
         `Rewind and start ${node}`,
-        [[rewindCommand(server, primary), startPostgresCommand(server)]],
+        [restartAsStandbyCommands(server, primary, rewindCommand(server, primary))],
         {
           timeout: timeoutMs,
           explainFailure: explainRewindFailure,

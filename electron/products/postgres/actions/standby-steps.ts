@@ -4,7 +4,6 @@ import { commandsStep } from '../../../core/recipes/commands.ts';
 import {
   asPostgres,
   buildPrimaryConninfo,
-  psqlQueryCommand,
   restartPostgresImmediatelyCommand,
   stopPostgresCommand,
   type PostgresServer,
@@ -39,27 +38,4 @@ export async function checkReplicationLogin(operator: Operator, node: string, pr
     detail: stderr,
     fix: `Check the network of ${node}, its /var/lib/postgresql/.pgpass, and pg_hba.conf on ${primary.node}.`,
   });
-}
-
-/**
- * Creates the replication slot that a standby is configured to use, unless its primary has it. Slots are not
- * replicated, so a new primary has none.
- * @returns the slot's name, or null if the standby uses none
- */
-export async function ensureReplicationSlot(
-  operator: Operator,
-  standby: string,
-  primary: string,
-): Promise<string | null> {
-  const slot = await operator.run(psqlQueryCommand(standby, 'SHOW primary_slot_name'));
-  // An empty name means no slot. Slot names only have these characters (PostgreSQL 17 documentation, 26.2.6.1).
-  if (!/^[a-z0-9_]+$/.test(slot)) return null;
-  const isMissingCondition = `NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '${slot}')`;
-  await operator.run(
-    psqlQueryCommand(
-      primary,
-      `SELECT pg_create_physical_replication_slot('${slot}', true) WHERE ${isMissingCondition}`,
-    ),
-  );
-  return slot;
 }

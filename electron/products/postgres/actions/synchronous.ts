@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { commandsStep } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { anyStandby, psqlCommand } from '../commands.ts';
 import { requirePostgresDatabase } from '../server-state.ts';
@@ -43,5 +43,25 @@ export const synchronousAction: RecipeAction = {
  * Builds the command that sets `synchronous_standby_names`. `ALTER SYSTEM` also works on a standby, and survives its
  * promotion.
  */
-export const setSynchronous = (node: string, value: string) =>
+const setSynchronous = (node: string, value: string) =>
   psqlCommand(node, `ALTER SYSTEM SET synchronous_standby_names = '${value}'`, 'SELECT pg_reload_conf()');
+
+/** Holds the value of `synchronous_standby_names` while a drill has turned it off. */
+const suspendedValueFile = '/root/synchronous_standby_names.kept';
+
+/** Builds the commands that turn synchronous replication off, until {@link resumeSynchronousCommand} restores it. */
+export const suspendSynchronousCommands = (node: string) =>
+  [
+    nodeCommand(node, 'sh', '-c', `psql -XAtc 'SHOW synchronous_standby_names' >${suspendedValueFile}`),
+    setSynchronous(node, ''),
+  ] as const;
+
+/** Builds the command that restores the setting. A list of names also gets `standby`, or commits would wait forever. */
+export const resumeSynchronousCommand = (node: string, standby: string) =>
+  nodeCommand(
+    node,
+    ...['bash', '-ec'],
+    `names=$(sed -E '/^$|\\*|\\b${standby}\\b/!s/ *\\)? *$/, "${standby}"&/' ${suspendedValueFile})
+psql -X -v ON_ERROR_STOP=1 -v names="$names" <<<"ALTER SYSTEM SET synchronous_standby_names = :'names'; SELECT pg_reload_conf()"
+rm ${suspendedValueFile}`,
+  );
