@@ -161,7 +161,7 @@ export class DrillRun implements TrialConductor {
         await trial.updateRecord({ hasBegun: true, leaders: possibleLeaders, digest: guard.digestBeforeFault });
         const nodeFault = await trial.faults.prepareNodeFault(subject.target);
         await measurement.injectFault(task, () =>
-          isEngineAction ? nodeFault.runAction(injection, onCommand) : this.#runCommand(injection),
+          isEngineAction ? nodeFault.runAction(injection, onCommand) : this.#createOperator().run(injection),
         );
       },
       isEngineAction ? [] : formatNodeCommands([injection]),
@@ -171,9 +171,11 @@ export class DrillRun implements TrialConductor {
   #buildPromoteStep(): Step {
     const { measurement, promotion } = this.dependencies;
     const promote = async () => {
+      // The commands share an operator, since one may use the output of another.
+      const operator = this.#createOperator();
       measurement.onPromotionStarted();
       for (const command of promotion.commands) {
-        await this.#runCommand(command);
+        await operator.run(command);
         promotion.executedCommands.push(command);
         measurement.onPromotionCommandEnded();
       }
@@ -186,11 +188,9 @@ export class DrillRun implements TrialConductor {
     );
   }
 
-  /**
-   * Runs a command in a node. A cancellation does not interrupt it, so it is always known whether it has taken effect.
-   */
-  #runCommand(command: NodeCommand): Promise<string> {
-    return createUnrecordedOperator(this.trial.deps.engine, this.trial.lab.resources).run(command);
+  /** A cancellation does not interrupt this operator's commands, so it is always known whether one has taken effect. */
+  #createOperator(): Operator {
+    return createUnrecordedOperator(this.trial.deps.engine, this.trial.lab.resources);
   }
 
   /**
