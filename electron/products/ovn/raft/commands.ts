@@ -32,6 +32,8 @@ export const raftServices = {
  */
 export const getSuperviseFile = ({ runitName }: Service) => `/etc/service/${runitName}/supervise/ok`;
 
+export const getRunScript = ({ runitName }: Service) => `/etc/service/${runitName}/run`;
+
 export type OvsdbTransport = 'tcp' | 'ssl';
 
 /** The parsed settings of the recipe `ovn-raft`. */
@@ -57,6 +59,11 @@ export interface RaftServerNode extends OvnNodeAddresses {
 /** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
 export const formatRaftAddress = (database: RaftOvnDatabase, labNode: RaftServerNode, transport: OvsdbTransport) =>
   labNode.replicas?.get(database.id)?.address ?? `${transport}:${labNode.addressByRole.mgmt}:${database.raftPort}`;
+
+/** Formats the address at which a node's server accepts clients, e.g. `tcp:172.28.31.12:6641`. */
+export const formatClientAddress = (database: RaftOvnDatabase, labNode: RaftServerNode, transport: OvsdbTransport) =>
+  labNode.replicas?.get(database.id)?.clientAddress ??
+  `${transport}:${labNode.addressByRole.mgmt}:${database.clientPort}`;
 
 /** Builds the command that creates the database file of a cluster's first server. */
 export function buildCreateClusterCommand(
@@ -100,7 +107,7 @@ export function buildJoinClusterCommand(
 /** Builds the command that sets a new server's port for clients in its run script, unless that has it already. */
 export function buildClientPortCommands({ id, clientPort }: RaftOvnDatabase, { node, replicas }: RaftServerNode) {
   const port = parseEndpoint(replicas?.get(id)?.clientAddress ?? '')?.port ?? clientPort;
-  const runScript = `/etc/service/${ovnServices[id].runitName}/run`;
+  const runScript = getRunScript(ovnServices[id]);
   return port === clientPort ? [] : [nodeCommand(node, 'sed', '-i', `s/ ${clientPort}$/ ${port}/`, runScript)];
 }
 
@@ -108,11 +115,9 @@ export function buildClientPortCommands({ id, clientPort }: RaftOvnDatabase, { n
  * Returns the Open vSwitch settings with the addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb`
  * for ovn-northd and ovn-nbctl.
  */
-export function buildRemoteSettings(servers: readonly RaftServerNode[], transport: OvsdbTransport): readonly string[] {
-  const [northboundRemotes, southboundRemotes] = raftDatabases.map(({ id, clientPort }) =>
-    servers
-      .map((one) => one.replicas?.get(id)?.clientAddress ?? `${transport}:${one.addressByRole.mgmt}:${clientPort}`)
-      .join(','),
+function buildRemoteSettings(servers: readonly RaftServerNode[], transport: OvsdbTransport): readonly string[] {
+  const [northboundRemotes, southboundRemotes] = raftDatabases.map((database) =>
+    servers.map((one) => formatClientAddress(database, one, transport)).join(','),
   );
   return [`external-ids:ovn-remote="${southboundRemotes}"`, `external-ids:ovn-nb="${northboundRemotes}"`];
 }

@@ -7,7 +7,8 @@ import { createOvsdbFileComparer } from '../recovery/file-comparer.ts';
 import { buildNewClusterCommands, buildStopServicesCommands } from '../recovery/new-cluster.ts';
 import { getRaftDatabaseFile, raftDatabases, raftServices } from './commands.ts';
 import { readOvnRaftSettings } from './deploy.ts';
-import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts';
+import { buildChassisCleanupCommands } from './resize.ts';
+import { buildEditRemotesCommand, type ServerChange } from './edit-remotes.ts';
 import { ovnServices } from '../services.ts';
 import { hasOlderImage, serviceCommand } from '../../../core/recipes/service-commands.ts';
 import { withObservedAddresses } from './observed-addresses.ts';
@@ -23,7 +24,14 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
   createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   planSteps: ({ node: survivor, view, resources, request, subnets }, lostNodes) => {
     const { transport, demo: hasDemoWorkloads } = readOvnRaftSettings(request);
-    const getAddresses = (nodeName: string) => getNodeAddresses(nodeName, toOvnSubnets(subnets));
+    const getAddresses = (nodeName: string) =>
+      withObservedAddresses(view, getNodeAddresses(nodeName, toOvnSubnets(subnets)));
+    const change: ServerChange = {
+      servers: [getAddresses(survivor)],
+      removed: lostNodes.map(getAddresses),
+      transport,
+      isNewCluster: true,
+    };
     // These nodes remain in the lab, but only the survivor keeps its databases.
     const remainingNodes = resources.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
     const startServers = serviceCommand(resources.nodes, survivor, 'start', ...raftServices.servers);
@@ -50,11 +58,7 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
         'clients',
         'Connect the daemons to the new clusters',
         remainingNodes.map(({ node: nodeName }) => [
-          buildSetRemotesCommand(
-            getAddresses(nodeName),
-            [withObservedAddresses(view, getAddresses(survivor))],
-            transport,
-          ),
+          buildEditRemotesCommand(nodeName, change),
           // The killed daemons are restarted automatically.
           serviceCommand(
             resources.nodes,

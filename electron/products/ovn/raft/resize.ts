@@ -17,10 +17,8 @@ import {
   raftDatabases,
   formatRaftAddress,
   type RaftServerNode,
-  buildRemoteSettings,
   raftServices,
   type RaftOvnDatabase,
-  type OvsdbTransport,
 } from './commands.ts';
 import { buildDemoSwitchArgs, getDemoPortName } from '../workloads/demo-ports.ts';
 import { buildRaftMemberChain, ovnRaftHealthStep, readOvnRaftSettings } from './deploy.ts';
@@ -31,7 +29,9 @@ import { needsForcedRemoval } from '../../../core/recipes/removal.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 import { getMajority } from '../../../../shared/verdict/votes.ts';
 import { ovnServices } from '../services.ts';
-import { serviceCommand, type KnownNodes } from '../../../core/recipes/service-commands.ts';
+import { buildEditRemotesCommand, type ServerChange } from './edit-remotes.ts';
+import { adoptRunScriptsStep } from './run-scripts.ts';
+import { hasOlderImage, serviceCommand, type KnownNodes } from '../../../core/recipes/service-commands.ts';
 import { chooseJoinTransport, withObservedAddresses } from './observed-addresses.ts';
 
 /**
@@ -57,15 +57,29 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
   const hasRunBefore = lab.resources.nodes.some((container) => container.node === node && hasEverStarted(container));
   // A rollback stops the new node's servers, so that they cannot join late, unless their vote is needed to kick them.
   const serversToStopOnUndo = needsVoteOfNewNode(view, node) ? [] : raftServices.servers;
+  const addition: ServerChange = { servers: allServers, added: hasServers ? [labNode] : [], transport };
+  const rollback: ServerChange = { servers: existingServers, removed: [labNode], transport };
+  // The scripts of an older image do not fit a newer one.
+  const scriptPeers = filterServerNodes(request, otherNodes)
+    .map((other) => other.node)
+    .filter((peer) => !hasOlderImage(lab.resources.nodes, peer));
+  const adoptsScripts = hasServers && scriptPeers.length > 0;
   return [
     nodesStep(request, [labNode], buildOvnNodeKind(request, image)),
     ...(transport === 'ssl' ? certificateSteps([labNode], /* createsAuthority */ false) : []),
+    ...(adoptsScripts ? [adoptRunScriptsStep(scriptPeers, node)] : []),
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
       [
-        buildRaftMemberChain(lab, labNode, allServers, hasRunBefore),
-        ...nodesToUpdate.map((other) => buildAddressUpdateCommands(view.nodes, other, allServers, transport)),
+        [
+          // An adopted script of northd may have a list of its own.
+          ...(adoptsScripts
+            ? [nodeCommand(node, 'wait-for', '/var/run/openvswitch/db.sock'), buildEditRemotesCommand(node, addition)]
+            : []),
+          ...buildRaftMemberChain(lab, labNode, allServers, hasRunBefore),
+        ],
+        ...nodesToUpdate.map((other) => buildAddressUpdateCommands(view.nodes, other.node, addition)),
       ],
       {
         timeout: 30_000,
@@ -74,7 +88,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
           ...(hasServers ? raftDatabases : []).flatMap((database) =>
             buildKickCommands(adminNode, database, [formatRaftAddress(database, labNode, transport)]),
           ),
-          ...nodesToUpdate.map((other) => buildSetRemotesCommand(other, existingServers, transport)),
+          ...nodesToUpdate.map((other) => buildEditRemotesCommand(other.node, rollback)),
           ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts),
         ],
       },
@@ -140,6 +154,8 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   const runningNodes = listRunningNodes(lab, subnets);
   const otherNodes = runningNodes.filter((other) => other.node !== node);
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
+  const removed = [withObservedAddresses(view, getNodeAddresses(node, subnets))];
+  const removal: ServerChange = { servers: remainingServers, removed, transport };
   const isRunning = runningNodes.some((other) => other.node === node);
   const leavesByItself = !isForced && isRunning;
   const adminNode = chooseAdminNode(otherNodes, view);
@@ -176,9 +192,9 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
         // One chain for each remaining node. That of the admin node comes last, and also deletes the chassis.
         ...otherNodes
           .filter((other) => other.node !== adminNode)
-          .map((other) => buildAddressUpdateCommands(view.nodes, other, remainingServers, transport)),
+          .map((other) => buildAddressUpdateCommands(view.nodes, other.node, removal)),
         [
-          ...buildAddressUpdateCommands(view.nodes, getNodeAddresses(adminNode, subnets), remainingServers, transport),
+          ...buildAddressUpdateCommands(view.nodes, adminNode, removal),
           ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts),
         ],
       ],
@@ -274,28 +290,13 @@ function buildKickCommands(
 }
 
 /**
- * Builds the commands that give a node the addresses of all servers, and restart its ovn-northd, which only reads them
- * when it starts.
+ * Builds the commands that edit a node's lists of servers, and restart its ovn-northd, which only reads them when it
+ * starts.
  */
-function buildAddressUpdateCommands(
-  nodes: KnownNodes,
-  labNode: OvnNodeAddresses,
-  servers: readonly RaftServerNode[],
-  transport: OvsdbTransport,
-): readonly NodeCommand[] {
-  return [
-    buildSetRemotesCommand(labNode, servers, transport),
-    serviceCommand(nodes, labNode.node, 'try-restart', ovnServices.northd),
-  ];
-}
-
-export function buildSetRemotesCommand(
-  labNode: OvnNodeAddresses,
-  servers: readonly RaftServerNode[],
-  transport: OvsdbTransport,
-): NodeCommand {
-  return nodeCommand(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...buildRemoteSettings(servers, transport));
-}
+const buildAddressUpdateCommands = (nodes: KnownNodes, node: string, change: ServerChange): readonly NodeCommand[] => [
+  buildEditRemotesCommand(node, change),
+  serviceCommand(nodes, node, 'try-restart', ovnServices.northd),
+];
 
 /** Builds the commands that delete a node's chassis and any demo workload port. They run on `adminNode`. */
 export function buildChassisCleanupCommands(
