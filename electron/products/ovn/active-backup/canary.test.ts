@@ -87,9 +87,9 @@ it('promotes only the Northbound if only its server was killed, and nothing if a
   expect(promoted.filter((line) => line.includes('promote_'))).toEqual([`node-2: ${ovnCtlPath} promote_ovnnb`]);
   expect(promoted.find((line) => line.includes('start_northd'))).toContain('--ovn-northd-sb-db=tcp:172.28.31.11:6642');
   // Its saved options make it start as a backup.
-  const kept = activeBackupCanary.buildPromoteCommands?.(drill).find(({ node, stdin }) => node === 'node-1' && stdin);
-  expect(kept?.stdin?.join('')).toContain('--db-nb-sync-from-addr=172.28.31.12 ');
-  expect(kept?.stdin?.join('')).not.toContain('--db-sb-sync-from-addr');
+  const saved = promoted.find((line) => line.startsWith('node-1: perl'));
+  expect(saved).toContain('--db-nb-sync-from-addr=172.28.31.12 ');
+  expect(saved).not.toContain('--db-sb-sync-from-addr');
   expect(
     lines(
       activeBackupCanary.buildStartServerCommand === undefined

@@ -1,3 +1,4 @@
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
@@ -10,8 +11,17 @@ export const activeBackupNetworks = [{ role: 'mgmt', title: 'Management', intern
 /** The ports at which a node's servers were observed. A server without one has OVN's default port. */
 export type ServerPorts = Readonly<Record<string, number | undefined>>;
 
+/** How the servers of a node are reached. What is missing is as a deploy sets it up. */
+export interface ServerAccess {
+  readonly ports?: ServerPorts;
+  /** The ids of the databases that use TLS. */
+  readonly tlsDatabases?: readonly string[];
+  /** Set if the lab's backups know their source by its host name. */
+  readonly hostName?: string | undefined;
+}
+
 /** A node of an active-backup lab, with its address. */
-export type ActiveBackupNode = NodeAddresses<'mgmt'> & { readonly ports?: ServerPorts };
+export type ActiveBackupNode = NodeAddresses<'mgmt'> & ServerAccess;
 
 /** One of OVN's two databases, with the names and ports of ovn-ctl(8). `short` is its name for users. */
 export interface OvnDatabase {
@@ -37,16 +47,23 @@ export const northdPidFile = '/var/run/ovn/ovn-northd.pid';
 export const getControlSocket = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
 
 /** Formats the OVSDB remote of a database on a server, e.g. `tcp:172.28.31.12:6641`. */
-export const formatOvsdbRemote = ({ id, port }: OvnDatabase, { addressByRole, ports }: ActiveBackupNode) =>
-  `tcp:${addressByRole.mgmt}:${ports?.[id] ?? port}`;
+export const formatOvsdbRemote = ({ id, port }: OvnDatabase, server: ActiveBackupNode) =>
+  `${usesTls(id, server) ? 'ssl' : 'tcp'}:${getHost(server)}:${server.ports?.[id] ?? port}`;
+
+/** Drops a source's host name, for a server that may have started without a network, and so without a name server. */
+export const byAddress = (source: ActiveBackupNode): ActiveBackupNode => ({ ...source, hostName: undefined });
+
+const usesTls = (id: string, { tlsDatabases = [] }: ServerAccess) => tlsDatabases.includes(id);
+const getHost = ({ hostName, addressByRole }: ActiveBackupNode) => hostName ?? addressByRole.mgmt;
 
 /** Returns an option of `ovn-ctl` for a port, e.g. `--db-nb-port=9641`, or none for the default port. */
-export const portOptions = ({ id, port }: OvnDatabase, name: 'port' | 'sync-from-port', ports: ServerPorts = {}) =>
+const portOptions = ({ id, port }: OvnDatabase, name: 'port' | 'sync-from-port', ports: ServerPorts = {}) =>
   (ports[id] ?? port) === port ? [] : [`--db-${id}-${name}=${ports[id]}`];
 
 /** Returns the options of `ovn-ctl` that make a server replicate from `source`. */
 export const syncFromOptions = (database: OvnDatabase, source: ActiveBackupNode): readonly string[] => [
-  `--db-${database.id}-sync-from-addr=${source.addressByRole.mgmt}`,
+  `--db-${database.id}-sync-from-addr=${getHost(source)}`,
+  ...(usesTls(database.id, source) ? [`--db-${database.id}-sync-from-proto=ssl`] : []),
   ...portOptions(database, 'sync-from-port', source.ports),
 ];
 
@@ -55,7 +72,7 @@ export const ovsdbServerCommand = (node: string, database: OvnDatabase, subcomma
   nodeCommand(node, 'ovn-appctl', '-t', getControlSocket(database), `ovsdb-server/${subcommand}`, ...args);
 
 /** The options of `ovn-ctl` that make the servers listen on every address with plain TCP, as in OVN's documentation. */
-export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
+const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
 
 /**
  * For each of a node's two servers, the node from which it replicates. It is null for an active server, which accepts
@@ -64,13 +81,17 @@ export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db
 export type ReplicationSources = Readonly<Record<'nb' | 'sb', ActiveBackupNode | null>>;
 
 /** Returns the options of `ovn-ctl` that start each of a node's servers as active, or as a backup of its source. */
-export function serverOptions(sources: ReplicationSources, ports?: ServerPorts): readonly string[] {
-  const replicationOptions = activeBackupDatabases.flatMap((database) => {
+export const sourceOptions = (sources: ReplicationSources): readonly string[] =>
+  activeBackupDatabases.flatMap((database) => {
     const source = sources[database.id];
-    return [...(source === null ? [] : syncFromOptions(database, source)), ...portOptions(database, 'port', ports)];
+    return source === null ? [] : syncFromOptions(database, source);
   });
-  return [...replicationOptions, ...insecureRemoteOptions];
-}
+
+/** Returns the options of `ovn-ctl` with which a deploy makes a node's servers listen. */
+export const listenerOptions = (ports?: ServerPorts): readonly string[] => [
+  ...activeBackupDatabases.flatMap((database) => portOptions(database, 'port', ports)),
+  ...insecureRemoteOptions,
+];
 
 /**
  * Returns the options of `ovn-ctl` with which northd connects to the active servers. Its scheduling priority is set to
@@ -98,11 +119,6 @@ export const databaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/o
 export const backUpDatabaseFileCommand = (node: string, database: OvnDatabase) =>
   nodeCommand(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
 
-/** Builds a command that saves the options for the node's next start, in the file that Debian's units read. */
-export function saveOptionsCommand(node: string, options: readonly string[]): NodeCommand {
-  return { ...nodeCommand(node, 'tee', ovnCentralOptionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
-}
-
 /** The units of a node's two database servers. */
 export const serverUnits = activeBackupDatabases.map(({ id }) => ovnServices[id].unit);
 
@@ -115,16 +131,15 @@ export const setNorthdAutostartCommands = (nodes: KnownNodes, node: string, isEn
     ? []
     : [nodeCommand(node, 'systemctl', isEnabled ? 'enable' : 'disable', ovnServices.northd.unit)];
 
-/** Builds a command that starts both database servers of a node in the roles that `sources` gives them. */
-export const startServersCommand = (node: string, sources: ReplicationSources, ports?: ServerPorts) =>
-  nodeCommand(node, ovnCtl, ...serverOptions(sources, ports), 'start_ovsdb');
-
 /**
- * Builds a command that starts a node's stopped servers with the options saved in its options file. As in Debian's
- * units, the shell splits the options.
+ * Builds an `ovn-ctl` command with the options saved in a node's options file. As in Debian's units, the shell splits
+ * them. Of two values for an option, the later one applies.
  */
-export const startWithSavedOptionsCommand = (node: string) =>
-  nodeCommand(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
+export const ovnCtlWithSavedOptions = (node: string, ...args: readonly string[]) =>
+  nodeCommand(node, 'sh', '-c', `. ${ovnCentralOptionsFile} && ${ovnCtl} $OVN_CTL_OPTS ${formatShellLine(args)}`);
+
+/** Builds a command that starts a node's stopped servers with its saved options. */
+export const startWithSavedOptionsCommand = (node: string) => ovnCtlWithSavedOptions(node, 'start_ovsdb');
 
 /** Like {@link startWithSavedOptionsCommand}, but with `systemctl` if the node has it. */
 export const startServerUnitsCommand = (nodes: KnownNodes, node: string) =>
@@ -133,7 +148,7 @@ export const startServerUnitsCommand = (nodes: KnownNodes, node: string) =>
     : nodeCommand(node, 'systemctl', 'start', ...serverUnits);
 
 export const startNorthdCommand = (node: string, activeNbNode: ActiveBackupNode, activeSbNode: ActiveBackupNode) =>
-  nodeCommand(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(activeNbNode, activeSbNode), 'start_northd');
+  ovnCtlWithSavedOptions(node, '--ovn-manage-ovsdb=no', ...northdOptions(activeNbNode, activeSbNode), 'start_northd');
 
 export const stopNorthdCommand = (node: string) => nodeCommand(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 

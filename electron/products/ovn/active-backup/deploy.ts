@@ -13,18 +13,18 @@ import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import {
   activeBackupDatabases,
   backUpDatabaseFileCommand,
-  saveOptionsCommand,
   createDemoSwitchCommand,
   activeBackupNetworks,
   northdOptions,
-  serverOptions,
+  sourceOptions,
   serverUnits,
   startNorthdCommand,
-  startServersCommand,
+  startWithSavedOptionsCommand,
   type OvnDatabase,
   type ActiveBackupNode,
   type ReplicationSources,
 } from './commands.ts';
+import { createOptionsFileCommand, saveRoleOptionsCommand } from './saved-options.ts';
 import { activeBackupHealthStep } from './health-step.ts';
 import { listActiveNodes, findOvnDatabaseView, getActiveBackupNodes } from './server-state.ts';
 import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-commands.ts';
@@ -99,15 +99,20 @@ export function buildServerStartChain(
       ? []
       : [nodeCommand(node, 'await-server', source.addressByRole.mgmt, String(source.ports?.[id] ?? port))];
   });
+  const roleOptions = [
+    ...sourceOptions(sources),
+    ...(hostsNorthd ? northdOptions(activeNodes.nb, activeNodes.sb) : []),
+  ];
+  const isNewLab = nodes.length === 0;
   const units = [...serverUnits, ...(hostsNorthd ? [ovnServices.northd.unit] : [])];
   return [
-    saveNodeOptions(labNode, activeNodes),
+    isNewLab ? createOptionsFileCommand(node, roleOptions) : saveRoleOptionsCommand(node, roleOptions, labNode.ports),
     ...(hasOlderImage(nodes, node) ? [] : [nodeCommand(node, 'systemctl', 'enable', ...units)]),
     // A backup waits for its source, because after connecting too early it would take a second to retry. If both
     // servers are backups, only the last one's source is awaited.
     ...awaitSourceCommands.slice(-1),
     // `enable --now` would run ovn-ctl once for each unit, which takes half as long again.
-    startServersCommand(node, sources, labNode.ports),
+    startWithSavedOptionsCommand(node),
     ...(hostsNorthd ? [startNorthdCommand(node, activeNodes.nb, activeNodes.sb)] : []),
   ];
 }
@@ -135,18 +140,6 @@ function getSources(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase
   const getSource = ({ id }: OvnDatabase) => (activeNodes[id].node === labNode.node ? null : activeNodes[id]);
   const [nb, sb] = activeBackupDatabases.map(getSource);
   return { nb: nb ?? null, sb: sb ?? null };
-}
-
-/**
- * Builds the command that saves a node's `ovn-ctl` options for its next start. On the node with the active Northbound,
- * the options include those for northd.
- */
-function saveNodeOptions(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): NodeCommand {
-  const optionsForNorthd = labNode.node === activeNodes.nb.node ? northdOptions(activeNodes.nb, activeNodes.sb) : [];
-  return saveOptionsCommand(labNode.node, [
-    ...serverOptions(getSources(labNode, activeNodes), labNode.ports),
-    ...optionsForNorthd,
-  ]);
 }
 
 /**

@@ -50,7 +50,7 @@ const refusal = (make: () => unknown) => {
 const insecure = '--db-nb-create-insecure-remote=yes --db-sb-create-insecure-remote=yes';
 const enableServers = 'systemctl enable ovn-ovsdb-server-nb ovn-ovsdb-server-sb';
 const syncFrom = (address: string) => `--db-nb-sync-from-addr=${address} --db-sb-sync-from-addr=${address}`;
-const startBackups = (address: string) => `${ovnCtlPath} ${syncFrom(address)} ${insecure} start_ovsdb`;
+const withSavedOptions = (args: string) => `sh -c '. /etc/default/ovn-central && ${ovnCtlPath} $OVN_CTL_OPTS ${args}'`;
 
 describe('deploy', () => {
   it('starts one active server and its backups with ovn-ctl, and enables their units', () => {
@@ -62,9 +62,9 @@ describe('deploy', () => {
       expect.stringContaining(`OVN_CTL_OPTS="${syncFrom('172.28.31.11')} ${insecure}"`),
       `node-2: ${enableServers}`,
       'node-2: await-server 172.28.31.11 6642',
-      `node-2: ${startBackups('172.28.31.11')}`,
+      `node-2: ${withSavedOptions('start_ovsdb')}`,
     ]);
-    expect(lines.join('\n')).toContain(`OVN_CTL_OPTS="${insecure} --ovn-northd-nb-db=tcp:172.28.31.11:6641`);
+    expect(lines.join('\n')).toContain(`OVN_CTL_OPTS="--ovn-northd-nb-db=tcp:172.28.31.11:6641`);
     expect(lines[3]).toContain('start_northd');
     expect(lines.at(4)).toContain('--wait=sb --may-exist ls-add ls0');
   });
@@ -83,7 +83,7 @@ describe('deploy', () => {
       expect.stringContaining(syncFrom('172.28.31.12')),
       `node-3: ${enableServers}`,
       'node-3: await-server 172.28.31.12 6642',
-      `node-3: ${startBackups('172.28.31.12')}`,
+      `node-3: ${withSavedOptions('start_ovsdb')}`,
     ]);
     const labelsOfOlderImage = {};
     expect(finish(labelsOfOlderImage).join('\n')).not.toContain('systemctl');
@@ -92,8 +92,8 @@ describe('deploy', () => {
   it('starts the stopped server that the backups follow as the active one, and keeps the file of any other', () => {
     const deploy = (present: SampleActiveBackupLab) =>
       typed(ovnActiveBackup.planDeploy({ request, subnets, image: 'tag', ...present }));
-    expect(deploy(buildLabFromSyncConditions(['backup', 'stopped', 'backup'], 2))[0]).toContain(
-      `node-2: tee /etc/default/ovn-central <<EOF\nOVN_CTL_OPTS="${insecure} `,
+    expect(deploy(buildLabFromSyncConditions(['backup', 'stopped', 'backup'], 2))[0]).toMatch(
+      /^node-2: perl .*\{\$1--ovn-northd-nb-db=/s,
     );
     expect(refusal(() => deploy(buildLabFromSyncConditions(['backup', 'backup', 'stopped'], 2))).message).toContain(
       'no active copy',
@@ -128,8 +128,8 @@ describe('resize', () => {
         node: 'node-3',
       }),
     );
-    expect(lines[0]).toContain(syncFrom('172.28.31.12'));
-    expect(lines.at(-1)).toBe(`node-3: ${startBackups('172.28.31.12')}`);
+    expect(lines[2]).toContain(syncFrom('172.28.31.12'));
+    expect(lines.at(-1)).toBe(`node-3: ${withSavedOptions('start_ovsdb')}`);
   });
 
   it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
@@ -253,7 +253,7 @@ describe('demote, repoint and mend', () => {
       activeBackup(['backup', condition, 'backup'], 2),
     );
     const lines = typed(plan('repoint', lab, 'node-1', { source: 'node-3' }));
-    const savedOptions = lines.find((line) => line.startsWith('node-1: tee'));
+    const savedOptions = lines.find((line) => line.startsWith('node-1: perl'));
     expect(savedOptions).toContain('--db-sb-sync-from-addr=172.28.31.13');
     expect(savedOptions).toContain('--ovn-northd-nb-db=tcp:172.28.31.11:6641 --ovn-northd-sb-db=tcp:172.28.31.12:6642');
   });
@@ -281,7 +281,7 @@ describe('demote, repoint and mend', () => {
     const split = buildLabFromSyncConditions(['active', 'active', 'backup']);
     const lines = typed(plan('mend', split, 'node-2'));
     expect(lines).toContain(`node-1: ${ovnCtlPath} --db-sb-sync-from-addr=172.28.31.12 demote_ovnsb`);
-    expect(lines.find((line) => line.startsWith('node-1: tee'))).toContain('--db-nb-sync-from-addr=172.28.31.12');
+    expect(lines.find((line) => line.startsWith('node-1: perl'))).toContain('--db-nb-sync-from-addr=172.28.31.12');
     expect(refusal(() => plan('mend', split, 'node-3')).fix).toBe('Keep the rows of node-1 or node-2.');
     expect(refusal(() => plan('mend', buildLabFromSyncConditions(['active', 'backup']), 'node-1')).message).toBe(
       'There is no split.',
@@ -320,10 +320,10 @@ describe('exclude and the restarts', () => {
   it('restart a server with `--active` after the `--` of ovn-ctl, or without a source', () => {
     const present = buildLabFromSyncConditions(['active', 'backup']);
     expect(typed(plan('start-active', present, 'node-2', { database: 'nb' }))).toEqual([
-      `node-2: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.11 ${insecure} restart_nb_ovsdb -- --active`,
+      `node-2: ${withSavedOptions('--db-nb-sync-from-addr=172.28.31.11 restart_nb_ovsdb -- --active')}`,
     ]);
     expect(typed(plan('restart-alone', present, 'node-2', { database: 'sb' }))).toEqual([
-      `node-2: ${ovnCtlPath} ${insecure} restart_sb_ovsdb`,
+      `node-2: ${withSavedOptions('--db-sb-sync-from-addr= restart_sb_ovsdb')}`,
     ]);
   });
 });
@@ -342,9 +342,10 @@ describe('in a lab whose listeners were changed', () => {
     return { request, subnets, image: 'tag', resources, view: { ...view, databases } };
   }
 
-  it('starts a new node on the observed ports', () => {
+  it('gives a new node the options of the active one, and its ports as the source', () => {
     const steps = ovnActiveBackup.planAddMember({ ...buildLab('tcp', ['active', 'backup']), node: 'node-3' });
-    expect(typed(steps).at(-1)).toContain('--db-sb-sync-from-port=9642 --db-sb-port=9642');
+    expect(typed(steps)[0]).toMatch(/^node-1: .*sed .* \/etc\/default\/ovn-central/);
+    expect(typed(steps).find((line) => line.includes('perl'))).toContain('--db-sb-sync-from-port=9642');
   });
 
   it('keeps the ports of a server that rejoins', () => {
@@ -352,10 +353,10 @@ describe('in a lab whose listeners were changed', () => {
     expect(lines.find((line) => line.includes('sync-from-proto=unix'))).toContain('--db-nb-port=9641');
   });
 
-  it('refuses what would replace TLS with plain TCP', () => {
+  it('keeps TLS in a promotion, and refuses a new node, which would lack a certificate', () => {
     const lab = buildLab('ssl', ['active', 'backup']);
     expect(() => ovnActiveBackup.planAddMember({ ...lab, node: 'node-3' })).toThrow('uses TLS');
-    expect(() => plan('promote', lab, 'node-2')).toThrow('uses TLS');
+    expect(typed(plan('promote', lab, 'node-2')).join('\n')).toContain('--db-nb-sync-from-proto=ssl');
     expect(() => plan(syncStatusAction.info.id, lab, 'node-2')).not.toThrow();
   });
 });

@@ -11,6 +11,8 @@ import { getRemovalConsent } from '../../../core/recipes/losses.ts';
 import { activeBackupDatabases } from './commands.ts';
 import { buildServerStartChain, activeBackupNodeKind, type ActiveNodeByDatabase } from './deploy.ts';
 import { activeBackupReplicaComparer } from './replica-comparer.ts';
+import { copyOptionsFileCommands } from './saved-options.ts';
+import { assertPlainTcp } from './server-ports.ts';
 import { activeBackupHealthStep } from './health-step.ts';
 import { listActiveNodes, getActiveNode, getActiveBackupNodes, requireActiveBackupView } from './server-state.ts';
 import type { RemovalRequest } from '../../../core/recipes/lab.ts';
@@ -19,13 +21,17 @@ import type { RemovalRequest } from '../../../core/recipes/lab.ts';
 export function planActiveBackupAddNode(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const activeNodes = getActiveNodeAddresses(requireActiveBackupView(lab), subnets);
+  assertPlainTcp(requireActiveBackupView(lab), node);
   const addedNodes = getActiveBackupNodes([node], subnets, lab.view);
   return [
     nodesStep(request, addedNodes, activeBackupNodeKind(image)),
     commandsStep(
       `join:${node}`,
       `Start the servers of ${node} as backups`,
-      addedNodes.map((labNode) => buildServerStartChain(lab.resources.nodes, labNode, activeNodes)),
+      addedNodes.map((labNode) => [
+        ...copyOptionsFileCommands(activeNodes.nb, labNode),
+        ...buildServerStartChain(lab.resources.nodes, labNode, activeNodes),
+      ]),
     ),
     // Wait only for the new node, so that another, broken backup does not make the join fail.
     activeBackupHealthStep(addedNodes),

@@ -2,36 +2,37 @@ import { findClientAddress } from '../../../../shared/connections.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { parseEndpoint } from '../observe/routes/endpoints.ts';
-import { ovnCentralOptionsFile, type ServerPorts } from './commands.ts';
+import { type ServerAccess } from './commands.ts';
+
+const listTlsDatabases = ({ databases }: LabView) =>
+  databases.filter((one) => findClientAddress(one)?.startsWith('ssl:') === true);
 
 /**
- * Checks that no database was moved to TLS. The plans replace the options of `ovn-ctl`, which would drop the keys and
- * open an unencrypted port.
- * @throws LabError 'input/invalid' if one was
+ * Checks that a new node needs no certificate.
+ * @throws LabError 'input/invalid' if a database was moved to TLS
  */
-function assertPlainTcp({ databases }: LabView): void {
-  const database = databases.find((one) => findClientAddress(one)?.startsWith('ssl:'));
+export function assertPlainTcp(view: LabView, newNode: string): void {
+  const [database] = listTlsDatabases(view);
   if (database === undefined) return;
   throw new LabError(
     'input/invalid',
-    `${database.short} uses TLS, but this recipe only sets up servers with plain TCP.`,
-    {
-      field: 'lab',
-      fix: `Change roles by hand, with \`ovn-ctl\` and ${ovnCentralOptionsFile}. To add a node, move the databases back to plain TCP first.`,
-    },
+    `${database.short} uses TLS, and Quorate has no certificate authority that could issue a certificate for ${newNode}.`,
+    { field: 'lab', fix: 'Move the databases back to plain TCP first.' },
   );
 }
 
-/**
- * Returns the TCP ports of a node's servers. A new node gets those of the active servers.
- * @throws LabError as {@link assertPlainTcp} does
- */
-export function getServerPorts(view: LabView, node: string): ServerPorts {
-  assertPlainTcp(view);
-  return Object.fromEntries(
-    view.databases.map(({ id, ports, replicas }) => {
-      const address = replicas.find((replica) => replica.node === node)?.clientAddress;
-      return [id, parseEndpoint(address ?? '')?.port ?? ports?.clients];
-    }),
+/** Returns how the servers of a node are reached. A new node gets the ports of the active servers. */
+export function getServerAccess(view: LabView, node: string): ServerAccess {
+  const ports = view.databases.map(({ id, ports: usualPorts, replicas }) => {
+    const address = replicas.find((replica) => replica.node === node)?.clientAddress;
+    return [id, parseEndpoint(address ?? '')?.port ?? usualPorts?.clients] as const;
+  });
+  const usesHostNames = view.databases.some(({ replicas }) =>
+    replicas.some(({ sync }) => sync?.node != null && sync.from.includes(`:${sync.node}:`)),
   );
+  return {
+    ports: Object.fromEntries(ports),
+    tlsDatabases: listTlsDatabases(view).map(({ id }) => id),
+    ...(usesHostNames ? { hostName: node } : {}),
+  };
 }

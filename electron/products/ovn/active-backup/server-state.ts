@@ -15,7 +15,7 @@ import {
 import { activeBackupDatabases, ovnCentralOptionsFile, type OvnDatabase, type ActiveBackupNode } from './commands.ts';
 import { readUnitEnabled } from '../../../core/recipes/service-autostart.ts';
 import { ovnServices } from '../services.ts';
-import { getServerPorts } from './server-ports.ts';
+import { getServerAccess } from './server-ports.ts';
 
 /**
  * Returns the lab's observed state, which plans need to know the servers' roles.
@@ -93,5 +93,5 @@ export const getActiveBackupNodes = (
 ): readonly ActiveBackupNode[] =>
   nodes.map((node) => ({
     ...getNodeAddresses<'mgmt'>(node, { mgmt: '', ...subnets }),
-    ...(view === null ? {} : { ports: getServerPorts(view, node) }),
+    ...(view === null ? {} : getServerAccess(view, node)),
   }));

@@ -5,14 +5,14 @@ import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts'
 import {
   ovsdbServerCommand,
   awaitNodeStartCommand,
+  byAddress,
   getControlSocket,
-  saveOptionsCommand,
   setNorthdAutostartCommands,
   northdOptions,
   ovnCentralOptionsFile,
   ovnCtl,
   formatOvsdbRemote,
-  serverOptions,
+  sourceOptions,
   syncFromOptions,
   startNorthdCommand,
   stopNorthdCommand,
@@ -25,7 +25,8 @@ import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
 import { getNodeWithAddresses } from './guards.ts';
 import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
-import { getServerPorts } from '../server-ports.ts';
+import { getServerAccess } from '../server-ports.ts';
+import { saveRoleOptionsCommand } from '../saved-options.ts';
 
 /**
  * Builds the command that makes a server stop replicating and accept writes. The server also forgets its source for the
@@ -39,7 +40,7 @@ export const buildPromoteCommand = (node: string, { id }: OvnDatabase): NodeComm
  * soon as the source responds.
  */
 export const buildDemoteCommand = (node: string, database: OvnDatabase, source: ActiveBackupNode): NodeCommand =>
-  nodeCommand(node, ovnCtl, ...syncFromOptions(database, source), `demote_ovn${database.id}`);
+  nodeCommand(node, ovnCtl, ...syncFromOptions(database, byAddress(source)), `demote_ovn${database.id}`);
 
 /** Builds a command that succeeds if the server is a backup. */
 export const buildBackupCheckCommand = (node: string, database: OvnDatabase): NodeCommand =>
@@ -120,7 +121,7 @@ export function buildSaveRolesCommands(
 ): readonly NodeCommand[] {
   const optionsForNorthd = northdTargets === null ? [] : northdOptions(northdTargets.nb, northdTargets.sb);
   return [
-    saveOptionsCommand(node, [...serverOptions(sources, getServerPorts(view, node)), ...optionsForNorthd]),
+    saveRoleOptionsCommand(node, [...sourceOptions(sources), ...optionsForNorthd], getServerAccess(view, node).ports),
     ...setNorthdAutostartCommands(view.nodes, node, northdTargets !== null),
   ];
 }

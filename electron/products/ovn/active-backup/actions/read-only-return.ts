@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
+import { commandsStep } from '../../../../core/recipes/commands.ts';
 import { planIsolatedRestart } from '../../../../core/recipes/isolated-restart.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { respondsWithRole } from '../../../../core/recipes/manual-promotion.ts';
@@ -10,11 +10,11 @@ import {
   activeBackupDatabases,
   awaitNodeStartCommand,
   ovnCentralOptionsFile,
-  portOptions,
   startServerUnitsCommand,
   stopNorthdCommand,
 } from '../commands.ts';
-import { getServerPorts } from '../server-ports.ts';
+import { getServerAccess } from '../server-ports.ts';
+import { replaceRoleOptions, saveRoleOptionsCommand } from '../saved-options.ts';
 import { findOvnDatabaseView } from '../server-state.ts';
 import { holdWritesStep } from './keep-rows.ts';
 
@@ -32,7 +32,7 @@ export function planReadOnlyReturn(request: NodeActionRequest, view: LabView): r
     file: {
       path: ovnCentralOptionsFile,
       mode: 0o644,
-      edit: (text) => `${text}\n${formatHeldOptionsLine(view, node)}\n`,
+      edit: (text) => replaceRoleOptions(text, heldOptions, getServerAccess(view, node).ports),
     },
   });
   const isNodeRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
@@ -55,7 +55,7 @@ function holdServersSteps(view: LabView, node: string, needsServerStart: boolean
   return [
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
-        { ...nodeCommand(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [formatHeldOptionsLine(view, node)] },
+        saveRoleOptionsCommand(node, heldOptions, getServerAccess(view, node).ports),
         ...(needsServerStart ? [startServerUnitsCommand(view.nodes, node)] : []),
       ],
     ]),
@@ -68,19 +68,11 @@ function holdServersSteps(view: LabView, node: string, needsServerStart: boolean
   ];
 }
 
-/**
- * Formats a line for ovn-central's options file, which makes both servers of a node start held, on their usual ports.
- * ovn-ctl joins the options of the source into `PROTO:ADDR:PORT`.
- */
-function formatHeldOptionsLine(view: LabView, node: string): string {
-  const options = activeBackupDatabases.flatMap((database) => [
-    `--db-${database.id}-sync-from-proto=unix`,
-    `--db-${database.id}-sync-from-addr=${nonexistentSocket}`,
-    `--db-${database.id}-create-insecure-remote=yes`,
-    ...portOptions(database, 'port', getServerPorts(view, node)),
-  ]);
-  return `OVN_CTL_OPTS="${options.join(' ')}"`;
-}
+/** The options with which both servers of a node start held. ovn-ctl joins those of a source into `PROTO:ADDR:PORT`. */
+const heldOptions = activeBackupDatabases.flatMap(({ id }) => [
+  `--db-${id}-sync-from-proto=unix`,
+  `--db-${id}-sync-from-addr=${nonexistentSocket}`,
+]);
 
 /** A step that waits until both servers of a node report their roles. */
 const waitForServersStep = (node: string): Step => ({

@@ -12,7 +12,7 @@ import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import { isHeldReadOnly } from '../../observe/sync/held.ts';
-import { ovsdbServerCommand, activeBackupDatabases, formatOvsdbRemote } from '../commands.ts';
+import { ovsdbServerCommand, activeBackupDatabases, byAddress, formatOvsdbRemote } from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { describeUnsyncedBackup, syncStatusCommands } from '../health-step.ts';
 import { listActiveNodes, findOvnDatabaseView, requireActiveBackupView } from '../server-state.ts';
@@ -125,7 +125,7 @@ function replicateStep(request: NodeActionRequest, sources: readonly DatabaseSou
       node,
       database,
       'set-active-ovsdb-server',
-      formatOvsdbRemote(database, getNodeWithAddresses(request, source)),
+      formatOvsdbRemote(database, byAddress(getNodeWithAddresses(request, source))),
     ),
     // A backup only connects to its new source when its list of excluded tables is set, even to an empty one.
     ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),

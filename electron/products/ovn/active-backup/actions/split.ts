@@ -4,13 +4,11 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step, StepOf } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
+import { commandsStep } from '../../../../core/recipes/commands.ts';
 import {
   activeBackupDatabases,
-  insecureRemoteOptions,
-  portOptions,
   syncFromOptions,
-  ovnCtl,
+  ovnCtlWithSavedOptions,
   type ActiveBackupNode,
   type OvnDatabase,
   type ReplicationSources,
@@ -34,7 +32,6 @@ import {
 } from './change.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
-import { getServerPorts } from '../server-ports.ts';
 
 /**
  * The action `start-active`: provokes a split brain by restarting a backup as an active server, although it still has a
@@ -81,18 +78,10 @@ function planRestartAsActive(request: NodeActionRequest, keepsSource: boolean): 
       affectedDatabases.map((database) => {
         const { id } = database;
         const source = keepsSource ? sources[id] : null;
-        const syncFromFlag = source === null ? [] : syncFromOptions(database, source);
+        const syncFromFlags = source === null ? [`--db-${id}-sync-from-addr=`] : syncFromOptions(database, source);
         // A server with a source needs `--active` to start as active. ovn-ctl only passes it on after `--`.
         const activeFlag = source === null ? [] : ['--', '--active'];
-        return nodeCommand(
-          node,
-          ovnCtl,
-          ...syncFromFlag,
-          ...portOptions(database, 'port', getServerPorts(view, node)),
-          ...insecureRemoteOptions,
-          `restart_${id}_ovsdb`,
-          ...activeFlag,
-        );
+        return ovnCtlWithSavedOptions(node, ...syncFromFlags, `restart_${id}_ovsdb`, ...activeFlag);
       }),
     ]),
     waitUntilActiveStep(node, affectedDatabases),
