@@ -84,12 +84,6 @@ const lines = (steps: readonly Step[]) =>
       : [],
   );
 const configuring = (steps: readonly Step[]) => lines(steps).filter((line) => line.startsWith('balancer: '));
-const serversIn = (steps: readonly Step[]) =>
-  [
-    ...configuring(steps)
-      .join('\n')
-      .matchAll(/server (\S+) (\S+) check/g),
-  ].map(([, name, at]) => `${name} ${at}`);
 
 describe('the balancer', () => {
   it('is a node with only the rights of root, with the address that clients connect to', () => {
@@ -141,7 +135,7 @@ describe('its documents', () => {
     expect(more).toEqual([]);
     expect(text).toMatchObject({ name: 'haproxy.cfg', node: 'balancer' });
     expect(text?.text).toContain('server node-2 172.28.0.12:6641 check');
-    expect(text?.note).toContain('"Let HAProxy only connect" replaces it until');
+    expect(text?.note).toContain('"Let HAProxy only connect" removes its health check until');
     expect(documents(requestFor({ address: 'vip' }))).toEqual([]);
     expect(ovnPacemaker.info.documents?.where).toEqual({ setting: 'address', is: 'haproxy' });
   });
@@ -167,9 +161,7 @@ describe('a lab behind a balancer', () => {
       ...present(),
       node: 'node-3',
     });
-    expect(serversIn(added)).toEqual(
-      [6641, 6642].flatMap((port) => [1, 2, 3].map((number) => `node-${number} 172.28.0.1${number}:${port}`)),
-    );
+    expect(lines(added).join()).toContain('qw(node-1 172.28.0.11 node-2 172.28.0.12 node-3 172.28.0.13)');
     const three = [...members, 'node-3'];
     const grown = {
       ...present(),
@@ -184,9 +176,7 @@ describe('a lab behind a balancer', () => {
       force: false,
       image: '',
     });
-    expect(serversIn(removed)).toEqual(
-      [6641, 6642].flatMap((port) => [1, 3].map((number) => `node-${number} 172.28.0.1${number}:${port}`)),
-    );
+    expect(lines(removed).join()).toContain('qw(node-1 172.28.0.11 node-3 172.28.0.13)');
     for (const steps of [added, removed]) expect(configuring(steps).at(-1)).toBe('balancer: sv 2 haproxy');
   });
 
@@ -201,13 +191,12 @@ describe('a lab behind a balancer', () => {
     const configured = added.find(({ id }) => id === 'balancer');
     const undo = configured?.kind === 'commands' ? (configured.undo ?? []) : [];
     expect(undo.map(({ words }) => words.join(' '))).toEqual([
-      'dd status=none of=/etc/haproxy/haproxy.cfg.new',
+      'cp -p /etc/haproxy/haproxy.cfg /etc/haproxy/haproxy.cfg.new',
+      expect.stringContaining('qw(node-1 172.28.0.11 node-2 172.28.0.12)'),
       'haproxy -c -f /etc/haproxy/haproxy.cfg.new',
       'mv -f /etc/haproxy/haproxy.cfg.new /etc/haproxy/haproxy.cfg',
       'sv 2 haproxy',
     ]);
-    const written = undo.flatMap(({ stdin }) => stdin ?? []).join();
-    expect([...written.matchAll(/server (\S+) \S+ check/g)].map(([, name]) => name)).toEqual([...members, ...members]);
   });
 
   it('keeps its balancer, and cannot add or remove nodes while the balancer is not available', () => {
@@ -260,10 +249,10 @@ describe('the actions for the balancer', () => {
 
   it('replace the check by one that only connects, write, and restore the check', () => {
     const plain = lines(plan('plain-check'));
-    expect(plain[0]).toContain('server node-1 172.28.0.11:6641 check');
-    expect(plain[0]).not.toContain('tcp-check');
+    expect(plain[1]).toMatch(/^balancer: perl /);
+    expect(plain[1]).not.toContain('tcp-check expect');
     expect(plain.at(-2)).toMatch(/^node-1: sh -c '.*--db="\$1".*' sh tcp:172.28.0.100:6641$/);
-    expect(lines(plan('transact-check'))[0]).toContain('tcp-check expect string "count"');
+    expect(lines(plan('transact-check'))[1]).toContain('tcp-check expect string "count"');
   });
 
   /** The view of a lab in which HAProxy reports these servers. */

@@ -13,7 +13,13 @@ import type { LabContext } from '../../../core/recipes/lab.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { hasOlderImage } from '../../../core/recipes/service-commands.ts';
 import { getVirtualIp } from './commands.ts';
-import { buildHaproxyConfig, type BalancedServer, type ServerCheck } from './haproxy-config.ts';
+import {
+  buildCheckEdit,
+  buildHaproxyConfig,
+  buildServerEdit,
+  type BalancedServer,
+  type ServerCheck,
+} from './haproxy-config.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**
@@ -77,49 +83,73 @@ export function getBalancerTag({ otherImages }: Pick<LabContext, 'otherImages'>)
 const configFile = '/etc/haproxy/haproxy.cfg';
 
 /**
- * A step that writes HAProxy's configuration with these nodes as servers. HAProxy finds the active server by the health
- * check. A running HAProxy must reload, and then keeps its current connections for 5 s.
+ * A step that writes HAProxy's first configuration, with these nodes as servers. HAProxy finds the active server by the
+ * health check.
  */
 export function configureHaproxyStep(
+  nodes: readonly string[],
+  lab: BalancedLab,
+  settings: PacemakerSettings,
+  shouldReload: boolean,
+): Step {
+  const write = {
+    ...nodeCommand(balancerNode, 'dd', 'status=none', `of=${configFile}.new`),
+    stdin: [buildHaproxyConfig(listServers(nodes, lab.subnets), settings)],
+  };
+  const commands = [write, ...installCommands, ...(shouldReload ? [buildReloadCommand(lab)] : [])];
+  return commandsStep('balancer', 'Configure the servers in HAProxy', [commands], {
+    timeout: 30_000,
+    note: checkNotes.transact,
+  });
+}
+
+/** A step that makes these nodes the servers in HAProxy's configuration, and keeps its other settings. */
+export function editHaproxyServersStep(
   title: string,
   nodes: readonly string[],
-  { subnets, resources }: Pick<OvnLab, 'subnets' | 'resources'>,
-  settings: PacemakerSettings,
-  options: { id?: string; healthCheck?: ServerCheck; shouldReload: boolean; serversOnRollback?: readonly string[] },
+  lab: BalancedLab,
+  serversOnRollback?: readonly string[],
 ): Step {
-  const { id = 'balancer', healthCheck = 'transact', shouldReload, serversOnRollback } = options;
-  // `sv 2` sends SIGUSR2, which makes HAProxy reload.
-  const reloadArgv = hasOlderImage(resources.nodes, balancerNode) ? ['sv', '2'] : ['systemctl', 'reload'];
-  const buildCommandsFor = (names: readonly string[]) => [
-    ...buildInstallCommands(listServers(names, subnets), settings, healthCheck),
-    ...(shouldReload ? [nodeCommand(balancerNode, ...reloadArgv, 'haproxy')] : []),
-  ];
-  return commandsStep(id, title, [buildCommandsFor(nodes)], {
+  const buildCommandsFor = (names: readonly string[]) =>
+    buildEditCommands(lab, buildServerEdit(listServers(names, lab.subnets)));
+  return commandsStep('balancer', title, [buildCommandsFor(nodes)], {
     timeout: 30_000,
-    note: checkNotes[healthCheck],
     ...(serversOnRollback === undefined ? {} : { undo: buildCommandsFor(serversOnRollback) }),
   });
 }
 
+/** A step that replaces the health check in HAProxy's configuration, and keeps its other settings. */
+export const editHaproxyCheckStep = (title: string, check: ServerCheck, lab: BalancedLab): Step =>
+  commandsStep('balancer', title, [buildEditCommands(lab, buildCheckEdit(check))], {
+    timeout: 30_000,
+    note: checkNotes[check],
+  });
+
+type BalancedLab = Pick<OvnLab, 'subnets' | 'resources'>;
+
 const listServers = (nodes: readonly string[], subnets: OvnSubnets): readonly BalancedServer[] =>
   nodes.map((node) => ({ name: node, address: getNodeAddresses(node, subnets).addressByRole.mgmt }));
 
-/**
- * Builds the commands that install a configuration. HAProxy validates it before it replaces the old one, because
- * HAProxy does not start without a configuration.
- */
-const buildInstallCommands = (
-  servers: readonly BalancedServer[],
-  settings: PacemakerSettings,
-  healthCheck: ServerCheck,
-): readonly NodeCommand[] => [
-  {
-    ...nodeCommand(balancerNode, 'dd', 'status=none', `of=${configFile}.new`),
-    stdin: [buildHaproxyConfig(servers, settings, healthCheck)],
-  },
+const buildEditCommands = (lab: BalancedLab, perlProgram: string): readonly NodeCommand[] => [
+  nodeCommand(balancerNode, 'cp', '-p', configFile, `${configFile}.new`),
+  nodeCommand(balancerNode, 'perl', '-0777', '-pi', '-e', perlProgram, `${configFile}.new`),
+  ...installCommands,
+  buildReloadCommand(lab),
+];
+
+/** HAProxy validates a configuration before it replaces the old one, because it does not start without one. */
+const installCommands = [
   nodeCommand(balancerNode, 'haproxy', '-c', '-f', `${configFile}.new`),
   nodeCommand(balancerNode, 'mv', '-f', `${configFile}.new`, configFile),
 ];
+
+/** After a reload, HAProxy keeps its current connections for 5 s. `sv 2` sends SIGUSR2, which makes it reload. */
+const buildReloadCommand = ({ resources }: BalancedLab): NodeCommand =>
+  nodeCommand(
+    balancerNode,
+    ...(hasOlderImage(resources.nodes, balancerNode) ? ['sv', '2'] : ['systemctl', 'reload']),
+    'haproxy',
+  );
 
 /** What the user is told about each health check. */
 const checkNotes: Readonly<Record<ServerCheck, string>> = {
@@ -144,8 +174,8 @@ export function assertBalancerRunning(request: LabRequest, { nodes }: FoundResou
 }
 
 /**
- * Returns haproxy.cfg for the current members, as a deploy writes it, for the user to view. An action may have replaced
- * it temporarily. Returns nothing for a lab without a load balancer.
+ * Returns haproxy.cfg for the current members, as a deploy writes it, for the user to view. The node's file may have
+ * been edited since. Returns nothing for a lab without a load balancer.
  */
 export function listBalancerDocuments(
   request: LabRequest,
@@ -157,7 +187,7 @@ export function listBalancerDocuments(
   const names = excludeBalancer(resources)
     .nodes.map(({ node }) => node)
     .toSorted(compareNames);
-  const text = buildHaproxyConfig(listServers(names, subnets), settings, 'transact');
-  const note = `Written by the deploy for all members. "${connectCheckTitle}" replaces it until "${transactCheckTitle}" runs, or a node is added or removed. ${checkNotes.transact}`;
+  const text = buildHaproxyConfig(listServers(names, subnets), settings);
+  const note = `Written by the deploy for all members. "${connectCheckTitle}" removes its health check until "${transactCheckTitle}" runs. Your own changes are not shown here. ${checkNotes.transact}`;
   return [{ name: 'haproxy.cfg', node: balancerNode, text, note }];
 }

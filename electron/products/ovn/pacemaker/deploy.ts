@@ -127,11 +127,7 @@ function planBalancerSetup(
   if (!settings.hasLoadBalancer) return [];
   const hasBalancerStarted = lab.resources.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const nodeNames = labNodes.map(({ node }) => node);
-  return [
-    configureHaproxyStep('Configure the servers in HAProxy', nodeNames, lab, settings, {
-      shouldReload: hasBalancerStarted,
-    }),
-  ];
+  return [configureHaproxyStep(nodeNames, lab, settings, hasBalancerStarted)];
 }
 
 interface ClusterSetup {

@@ -11,18 +11,23 @@ export interface BalancedServer {
   readonly address: string;
 }
 
+/** The backends of the databases, each with a table for its health check. */
+const checkedBackends = [
+  { name: 'nb', database: 'OVN_Northbound', table: 'Logical_Switch' },
+  { name: 'sb', database: 'OVN_Southbound', table: 'Chassis' },
+] as const;
+
 /**
  * Generates the `haproxy.cfg` (HAProxy 2.6) of a load balancer in front of OVN's databases, with a newline at the end.
  */
 export function buildHaproxyConfig(
   servers: readonly BalancedServer[],
   { nbPort, sbPort }: { readonly nbPort: number; readonly sbPort: number },
-  check: ServerCheck,
 ): string {
-  const buildBackendSection = (name: string, port: number, database: string, table: string) => [
+  const buildBackendSection = ({ name, database, table }: (typeof checkedBackends)[number]) => [
     `backend ${name}`,
-    ...(check === 'connect' ? [] : buildTransactCheck(database, table)),
-    ...servers.map((server) => `    server ${server.name} ${server.address}:${port} check`),
+    ...buildTransactCheck(database, table),
+    ...servers.map((server) => `    server ${server.name} ${server.address}:${name === 'nb' ? nbPort : sbPort} check`),
     '',
   ];
   return [
@@ -56,8 +61,7 @@ export function buildHaproxyConfig(
     `    bind :${sbPort}`,
     '    default_backend sb',
     '',
-    ...buildBackendSection('nb', nbPort, 'OVN_Northbound', 'Logical_Switch'),
-    ...buildBackendSection('sb', sbPort, 'OVN_Southbound', 'Chassis'),
+    ...checkedBackends.flatMap(buildBackendSection),
     'frontend stats',
     '    mode http',
     `    bind :${statsPort}`,
@@ -85,3 +89,28 @@ function buildTransactCheck(database: string, table: string): readonly string[] 
     '    tcp-check expect string "count"',
   ];
 }
+
+/**
+ * Returns a Perl program for `perl -0777 -p` that gives the backends of the members these servers, and keeps everything
+ * else. A new server gets the port and the options of the backend's first member.
+ */
+export const buildServerEdit = (
+  servers: readonly BalancedServer[],
+): string => String.raw`my %address = qw(${servers.map(({ name, address }) => `${name} ${address}`).join(' ')});
+my $member = qr/^([ \t]*server\s+)(node-\d+)\s+[^:\s]+(.*\n)/m;
+$_ = join '', map {
+  if (my ($keyword, undef, $options) = /$member/) {
+    for my $name (sort keys %address) { /^\s*server\s+$name\s/m or s/((?s:.*)$member)/$1$keyword$name $address{$name}$options/ }
+    s/$member/$address{$2} ? $& : ''/ge;
+  }
+  $_
+} split /^(?=backend|listen)/m`;
+
+/** Like {@link buildServerEdit}, but replaces the health check of the backends `nb` and `sb`. */
+export const buildCheckEdit = (check: ServerCheck): string =>
+  checkedBackends
+    .map(({ name, database, table }) => {
+      const lines = check === 'connect' ? [] : buildTransactCheck(database, table);
+      return String.raw`s{^(backend ${name}\n)(.*?)(?=^[a-z]|\z)}{my ($head, $rest) = ($1, $2); $head . q~${lines.map((line) => `${line}\n`).join('')}~ . $rest =~ s/^[ \t]*(option )?tcp-check\b.*\n//gmr}mse;`;
+    })
+    .join('\n');

@@ -14,7 +14,7 @@ import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { planPacketStepAfterJoin } from '../packet.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
-import { balancerNode, configureHaproxyStep, excludeBalancer, assertBalancerRunning } from './balancer.ts';
+import { balancerNode, editHaproxyServersStep, excludeBalancer, assertBalancerRunning } from './balancer.ts';
 import { buildForgetNodeCommand, ovndbResource, pcs } from './commands.ts';
 import {
   pcsAuthSteps,
@@ -129,8 +129,7 @@ function planBalancerUpdate(
   rollback: { readonly serversOnRollback?: readonly string[] } = {},
 ): readonly Step[] {
   if (!getPacemakerSettings(lab.request).hasLoadBalancer) return [];
-  const settings = getObservedSettings(lab);
-  return [configureHaproxyStep(title, servers, lab, settings, { shouldReload: true, ...rollback })];
+  return [editHaproxyServersStep(title, servers, lab, rollback.serversOnRollback)];
 }
 
 const removeContainerStep = (node: string): Step => ({

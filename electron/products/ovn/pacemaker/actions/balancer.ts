@@ -8,7 +8,7 @@ import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import {
   haproxyBackends,
-  configureHaproxyStep,
+  editHaproxyCheckStep,
   hasBalancer,
   excludeBalancer,
   connectCheckTitle,
@@ -101,13 +101,8 @@ const listMembers = (actionRequest: ActionRequest): readonly string[] =>
 
 function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, healthCheck: ServerCheck): Step {
   assertBalancerRunning(actionRequest.request, actionRequest.resources);
-  return configureHaproxyStep(
-    title,
-    listMembers(actionRequest),
-    { subnets: toOvnSubnets(actionRequest.subnets), resources: actionRequest.resources },
-    getObservedSettings(actionRequest),
-    { healthCheck, shouldReload: true },
-  );
+  const lab = { subnets: toOvnSubnets(actionRequest.subnets), resources: actionRequest.resources };
+  return editHaproxyCheckStep(title, healthCheck, lab);
 }
 
 /** The name of HAProxy's backend (its pool of servers) for the Northbound. The actions only watch this one. */

@@ -2,7 +2,7 @@ import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts'
 import { recoverQuorumAction } from '../../../../core/recipes/recover-quorum.ts';
 import { toOvnSubnets } from '../../info.ts';
 import { createOvsdbFileComparer } from '../../recovery/file-comparer.ts';
-import { configureHaproxyStep } from '../balancer.ts';
+import { editHaproxyServersStep } from '../balancer.ts';
 import { buildForgetNodeCommand, pcs } from '../commands.ts';
 import { describeMissingPromotion } from '../health.ts';
 import { getObservedSettings } from '../observed-settings.ts';
@@ -40,17 +40,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         { timeout: 180_000 },
       ),
       ...(settings.hasLoadBalancer
-        ? [
-            configureHaproxyStep(
-              'Remove them from HAProxy',
-              [node],
-              { subnets: toOvnSubnets(subnets), resources },
-              settings,
-              {
-                shouldReload: true,
-              },
-            ),
-          ]
+        ? [editHaproxyServersStep('Remove them from HAProxy', [node], { subnets: toOvnSubnets(subnets), resources })]
         : []),
       {
         kind: 'wait',
