@@ -48,6 +48,22 @@ export function memberConfigStep(
   });
 }
 
+/**
+ * Returns the step that gives a node, before it joins, the address for clients that `peer` has, if that differs from
+ * its address in the cluster. After the join, the change would close the listener for the other members.
+ */
+export function clientAddressStep(dialect: LxdDialect, peer: string, node: string, address: string): StepOf<'procedure'> {
+  return procedureStep(`listen:${node}`, `Let ${node} listen for clients as ${peer} does`, async (operator) => {
+    const { config } = await createQuery(dialect, operator)(peer, '/1.0', configSchema);
+    const onPeer = config['core.https_address'];
+    if (typeof onPeer !== 'string' || onPeer === '' || onPeer === config['cluster.https_address'])
+      return 'Clients use the address of the member.';
+    const onNode = wildcardAddressPattern.test(onPeer) ? onPeer : `${address}${/:\d+$/.exec(onPeer)?.[0] ?? ''}`;
+    await operator.run(lxdClientCommand(dialect, node, 'config', 'set', `core.https_address=${onNode}`));
+    return `Clients use ${onNode}.`;
+  });
+}
+
 /** Sends a GET request to the REST API on a node, and validates the response. */
 type ApiQuery = <T>(node: string, path: string, schema: v.GenericSchema<unknown, T>) => Promise<T>;
 

@@ -13,7 +13,16 @@ import {
   listLxdPlanCommands,
 } from '../../../test/fakes/products/lxd-plans.ts';
 
-const joinOfNode4 = ['nodes:node-4', 'ready:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4'];
+const joinOfNode4 = [
+  'nodes:node-4',
+  'ready:node-4',
+  'online',
+  'listen:node-4',
+  'add:node-4',
+  'join:node-4',
+  'health',
+  'config:node-4',
+];
 
 describe('adding and removing members', () => {
   it('waits for an Online member, without which LXD creates no token', () => {
@@ -155,7 +164,18 @@ describe('adding and removing members', () => {
       listPlanStepIds(
         lxd.planAddMember({ request: buildLxdRequest(lxd), subnets, image: 'tag', ...present, node: 'node-4' }),
       ),
-    ).toEqual([...['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4']]);
+    ).toEqual([
+      ...[
+        'nodes:node-4',
+        'empty:node-4',
+        'online',
+        'listen:node-4',
+        'add:node-4',
+        'join:node-4',
+        'health',
+        'config:node-4',
+      ],
+    ]);
   });
 
   it('also resets a listed member that hangs, but not one that responds', () => {
@@ -173,6 +193,7 @@ describe('adding and removing members', () => {
       'nodes:node-4',
       'empty:node-4',
       'online',
+      'listen:node-4',
       'add:node-4',
       'join:node-4',
       'health',

@@ -34,7 +34,7 @@ import { readLxdSettings } from './settings.ts';
 import { guardLocalData } from './local-data.ts';
 import type { JoinRequest, RemovalRequest } from '../../core/recipes/lab.ts';
 import { needsForcedRemoval } from '../../core/recipes/removal.ts';
-import { memberConfigStep } from './member-config.ts';
+import { clientAddressStep, memberConfigStep } from './member-config.ts';
 import {
   buildDeleteTinyImageCommand,
   buildImportTinyImageCommand,
@@ -78,6 +78,7 @@ export function planLxdMemberAddition(dialect: LxdLabDialect, lab: LabContext & 
       : [
           // LXD only creates a join token while a member is Online.
           memberOnlineStep(dialect, peer),
+          clientAddressStep(dialect, peer, node, addresses.addressByRole['mgmt'] ?? ''),
           ...lxdJoinSteps(
             dialect,
             getNodeAddresses(peer, subnets),
