@@ -43,7 +43,7 @@ export function buildFolderRecoveryAction(file: RecipeFile, { steps, log: logSpe
  * applied. The comparer returns a description of the missing writes, or null if there are none.
  * @param logSpec where the main database stores its log, and how to read it. Null if the recipe does not say
  */
-const createLogComparer = (mainDatabaseId: string, logSpec: FileRecovery['log']): ReplicaComparer => ({
+export const createLogComparer = (mainDatabaseId: string, logSpec: FileRecovery['log']): ReplicaComparer => ({
   findMissingWrites: async (operator, { database, source, survivor }) => {
     const notKnownSentence = `It is not known whether ${source} has writes of ${database.short} that ${survivor} lacks`;
     const survivorIndex = findReplica(database, survivor)?.index ?? null;
@@ -51,7 +51,11 @@ const createLogComparer = (mainDatabaseId: string, logSpec: FileRecovery['log'])
     if (survivorIndex === null) return `${notKnownSentence}, since ${survivor} does not report its position`;
     // Null if the folder does not exist, and undefined if it cannot be read.
     const logFiles = await tryRead(operator.readFolder(source, logSpec.folder));
-    if (logFiles === null) return null; // The lost node has no log folder, and so no writes.
+    // A lost node without the folder has no writes, unless the survivor lacks it too, because the logs are elsewhere.
+    if (logFiles === null)
+      return (await tryRead(operator.listFolder(survivor, logSpec.folder))) === null
+        ? `${notKnownSentence}, since the logs are not in ${logSpec.folder}`
+        : null;
     if (logFiles === undefined) return `${notKnownSentence}, since its log cannot be read`;
     const archive = gzipSync(await packTar([...logFiles].map(([path, content]) => ({ path, content, mode: 0o600 }))), {
       level: 1,
