@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { CaseContext } from '../../electron/features/trials/recipe-test/case.ts';
+import { judgeVariantInPlace } from '../../electron/features/trials/recipe-test/cases/variant-changes.ts';
 import { prepareLabWithWrite } from '../../electron/features/trials/recipe-test/writing/faults.ts';
 import { describeClientFailure } from '../../electron/features/trials/scripted/client-works.ts';
 import { FaultStepRunner } from '../../electron/features/trials/scripted/fault-step-runner.ts';
@@ -15,6 +16,9 @@ describe.each([
   ['valkey', 'other-ports'],
   ['patroni', 'other-ports'],
   ['lxd', 'other-names'],
+  ['patroni', 'own-etcd-hosts'],
+  ['ovn-raft', 'host-names'],
+  ['ovn-pacemaker', 'own-balancer-settings'],
 ])('%s %s', (name, variantName) => {
   const subject = getRecipeSubject(name);
   const runCase = useCaseRunner(subject);
@@ -31,10 +35,14 @@ describe.each([
         expect(labFixture.describeDegradation(lab)).toBeNull();
       };
       const user = await SimulatedUser.create(lab);
-      await new FaultStepRunner(user, new RoleAssignment(lab.view, client.roles), reportProgress).run(variant.stage);
+      const roleAssignment = new RoleAssignment(lab.view, client.roles);
+      await new FaultStepRunner(user, roleAssignment, reportProgress).run(variant.stage);
       await expectHealthy();
       await user.applyRemedy({ do: 'replace-member', node: client.roles.leader! });
       await expectHealthy();
+      context.reportCheck(
+        await judgeVariantInPlace({ variant, roleAssignment, user, client }, 'after the replacement'),
+      );
       expect(await describeClientFailure(client)).toBeNull();
       expect(await client.describeLostWrites([...client.expectedWrites])).toBeNull();
     };

@@ -192,20 +192,24 @@ recoverQuorum:
       run: |
         trap 'rm -rf /var/tmp/restore-check' EXIT
         rm -rf /var/tmp/restore-check
-        etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/tmp/restore-check
+        data=$(grep -oP '^data-dir:\W*?\K/[\w/.-]+' /etc/etcd.yaml)
+        etcdctl snapshot restore "$data/member/snap/db" --skip-hash-check --data-dir /var/tmp/restore-check
     # force-new-cluster can cut writes from the log that the database has, and members that join later would lack them.
     - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
         url=$(grep -oP '^initial-advertise-peer-urls:\W*\K[\w:/.-]+' /etc/etcd.yaml)
+        data=$(grep -oP '^data-dir:\W*?\K/[\w/.-]+' /etc/etcd.yaml)
+        wal=$(grep -oP '^wal-dir:\W*?\K/[\w/.-]+' /etc/etcd.yaml) || wal=
         trap 'systemctl start etcd' EXIT
         systemctl stop etcd
-        cd /var/lib/etcd && rm -rf alone
+        cd "$data" && rm -rf alone
         etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
           --initial-advertise-peer-urls "$url" --initial-cluster "$node=$url" \
           --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
         # One rename, so that member has all the data whenever this is interrupted.
         mv -T --exchange alone/member member
+        [[ -z $wal || $wal -ef member/wal ]] || { rm -f "$wal"/*.{wal,tmp} && mv member/wal/*.wal "$wal"/ && rm -r member/wal; }
         rm -r alone
 
 data:
@@ -475,6 +479,8 @@ troubles:
 variants:
   other-ports:
     title: Clients use port 12379, and only the address of the node
+    check: |
+      curl -fsm 5 "$address:12379/version"
     stage:
       - on: all
         run: |
@@ -484,6 +490,8 @@ variants:
       - &commits { on: all, run: 'until etcdctl endpoint health; do sleep 1; done' }
   started-by-hand:
     title: One member was started from a shell, with arguments and another data folder
+    check: |
+      [ "$node" != "$follower" ] || pgrep -a etcd | grep -F /root/data
     stage:
       - on: follower
         run: |
@@ -495,6 +503,8 @@ variants:
       - *commits
   peer-tls:
     title: The members use TLS with each other
+    check: |
+      etcdctl member list | grep -F "https://$address:2380"
     stage:
       - run: |
           etcdctl member list | while IFS=, read -r id _ _ url _; do etcdctl member update "$id" --peer-urls="https:${url#*:}" && sleep 1; done
@@ -503,4 +513,19 @@ variants:
           sed -i -E '/peer-urls|^initial-cluster:/s/http:/https:/g' /etc/etcd.yaml
           echo 'peer-transport-security: { auto-tls: true }' >>/etc/etcd.yaml
           systemctl restart etcd
+      - *commits
+  wal-dir:
+    title: The WAL has its own folder, metrics have a port, and revisions are compacted
+    check: |
+      ls /srv/wal/*.wal
+      curl -fsm 5 -o /dev/null "$address:2381/metrics"
+      grep '^auto-compaction-retention' /etc/etcd.yaml
+    stage:
+      - on: all
+        run: |
+          systemctl stop etcd
+          mv /var/lib/etcd/member/wal /srv/wal
+          printf '%s\n' 'wal-dir: /srv/wal' "listen-metrics-urls: http://$address:2381" \
+            'auto-compaction-mode: periodic' 'auto-compaction-retention: 1h' >>/etc/etcd.yaml
+          systemctl start etcd
       - *commits

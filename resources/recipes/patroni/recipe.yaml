@@ -229,8 +229,14 @@ join:
       config=$(awk '/^[a-z]/ { skips = /^(name|tags|bootstrap):/ } !skips' /etc/patroni/config.yml | sed -E "/\b(listen|connect_address):/s/\b$leaderAddress\b/$address/g")
       printf '%s\n' "name: $node" 'tags: { nofailover: false }' "$config" >/etc/patroni/config.yml
       chmod a+r /etc/patroni/config.yml
-      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:$etcdPort,}:$etcdPort\"/" /etc/patroni/config.yml
       systemctl enable --now patroni
+  # Only a list that names a member gets the new one, so that a proxy or another etcd stays in use.
+  - title: Add the address of its etcd
+    on: all
+    run: |
+      for member in $members; do
+        sed -i -E "/^etcd3:/,/^[a-z]/{ /\b(${member%=*}|${member#*=}):/!s/(hosts: *\"?([^\" ]*,)?(${addresses// /|}):$etcdPort[^\" }]*)/\1,${member#*=}:$etcdPort/ }" /etc/patroni/config.yml
+      done
   - title: Turn strict mode on again, if a recovery has turned it off
     on: leader
     timeout: 600
@@ -265,8 +271,11 @@ forget:
   # Otherwise patronictl waits for the old address. A Patroni that runs gets the members from etcd.
   - title: Update the addresses of etcd
     on: others
-    run: |
-      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:$etcdPort,}:$etcdPort\"/" /etc/patroni/config.yml
+    run: &forgetHosts |
+      for entry in $(sed -n '/^etcd3:/,/^[a-z]/p' /etc/patroni/config.yml | grep -oP "\b(${address%.*}\.\d+|node-\d+)(?=:$etcdPort\b)"); do
+        [[ " ${members//=/ } " != *" $entry "* ]] || continue
+        sed -i -E "/^etcd3:/,/^[a-z]/{ /^ *- *.?$entry:/d; s/, *$entry:$etcdPort|\b$entry:$etcdPort, *//; s/\b$entry:/${addresses%% *}:/ }" /etc/patroni/config.yml
+      done
 
 actions:
   switchover:
@@ -435,20 +444,24 @@ recoverQuorum:
       run: |
         trap 'rm -rf /var/tmp/restore-check' EXIT
         rm -rf /var/tmp/restore-check
-        etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/tmp/restore-check
+        data=$(grep -oP '^data-dir:\W*?\K/[\w/.-]+' /etc/etcd.yaml)
+        etcdctl snapshot restore "$data/member/snap/db" --skip-hash-check --data-dir /var/tmp/restore-check
     # force-new-cluster can cut writes from the log that the database has, and members that join later would lack them.
     - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
         url=$(grep -oP '^initial-advertise-peer-urls:\W*\K[\w:/.-]+' /etc/etcd.yaml)
+        data=$(grep -oP '^data-dir:\W*?\K/[\w/.-]+' /etc/etcd.yaml)
+        wal=$(grep -oP '^wal-dir:\W*?\K/[\w/.-]+' /etc/etcd.yaml) || wal=
         trap 'systemctl start etcd' EXIT
         systemctl stop etcd
-        cd /var/lib/etcd && rm -rf alone
+        cd "$data" && rm -rf alone
         etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
           --initial-advertise-peer-urls "$url" --initial-cluster "$node=$url" \
           --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
         # One rename, so that member has all the data whenever this is interrupted.
         mv -T --exchange alone/member member
+        [[ -z $wal || $wal -ef member/wal ]] || { rm -f "$wal"/*.{wal,tmp} && mv member/wal/*.wal "$wal"/ && rm -r member/wal; }
         rm -r alone
     # Patroni would wait for the lock to expire, and promote no standby that was behind or not synchronous.
     - title: Remove what etcd says about the lost nodes
@@ -470,9 +483,9 @@ recoverQuorum:
     - title: Allow the promotion of this node, if a tag forbids it
       run: |
         sed -i -E 's/(nofailover: *)(true|yes|on)\b/\1false/I; s/(failover_priority: *)(0|-[0-9]+)\b/\11/' /etc/patroni/config.yml
-    - title: Let Patroni use only this etcd
+    - { title: Let Patroni use only this etcd, run: *forgetHosts }
+    - title: Restart Patroni
       run: |
-        sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:$etcdPort,}:$etcdPort\"/" /etc/patroni/config.yml
         if systemctl -q is-active patroni; then systemctl kill --signal=KILL patroni; fi
         systemctl enable --now patroni
     - title: Wait until it is the primary
@@ -812,6 +825,9 @@ troubles:
 variants:
   other-ports:
     title: PostgreSQL uses port 5433, and Patroni's REST API port 8009
+    check: |
+      curl -fsm 5 "$address:8009/health"
+      pg_isready -h "$address" -p 5433
     stage:
       - { on: followers, run: systemctl stop patroni }
       - run: &movePorts sed -i 's/:5432/:5433/; s/:8008/:8009/g' /etc/patroni/config.yml && systemctl restart patroni
@@ -820,6 +836,9 @@ variants:
       - run: until [ "$(psql -XAtp 5433 -c 'SELECT count(*) FROM pg_stat_replication')" = 2 ]; do sleep 0.5; done
   api-tls:
     title: The REST API has TLS and a password
+    check: |
+      curl -fskm 5 "https://$address:8008/health"
+      grep 'username: admin' /etc/patroni/config.yml
     stage:
       - on: all
         run: |
@@ -832,7 +851,18 @@ variants:
           until curl -sfk https://127.0.0.1:8008/health; do sleep 0.5; done
   other-names:
     title: The standbys have other names than their nodes, and one has a tag
+    check: |
+      [ "$node" != "$follower" ] || ask-patroni /patroni | grep noloadbalance
+      case $node in "$follower" | "$other") grep '^name: db' /etc/patroni/config.yml ;; esac
     stage:
       - { on: follower, run: 'sed -i "s/nofailover: false/&, noloadbalance: true/" /etc/patroni/config.yml' }
       - { on: followers, run: 'sed -i "s/^name: node-/name: db/" /etc/patroni/config.yml && systemctl restart patroni' }
       - run: until [ "$(psql -XAtc "SELECT count(*) FROM pg_stat_replication WHERE application_name LIKE 'db%'")" = 2 ]; do sleep 0.5; done
+  own-etcd-hosts:
+    title: Patroni tries the etcd of its own node first, and has a slot for a consumer
+    check: |
+      grep '^etcd3: { hosts: "127.0.0.1:2379,' /etc/patroni/config.yml | grep -F "$address:2379"
+      patronictl show-config | grep -w archiver
+    stage:
+      - { on: all, run: 'sed -i ''/^etcd3:/s/"/"127.0.0.1:2379,/'' /etc/patroni/config.yml && systemctl reload patroni' }
+      - run: patronictl edit-config --force -s slots.archiver.type=physical

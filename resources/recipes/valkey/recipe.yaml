@@ -164,9 +164,11 @@ join:
   - title: Adopt the settings
     run: |
       base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
-      sed -i -E "/^(replicaof|slaveof|replica-priority|slave-priority) /d; /^(bind|replica-announce-ip)/s/\b$leaderAddress\b/$address/" /etc/valkey/valkey.conf
-      theirs=$(base64 -d <<<"$secretSentinel" | sed -E "s/^(sentinel monitor lab) \S+/\1 $leaderAddress/; /^bind /s/\b(${addresses// /|})\b/$address/")
-      [[ $theirs != *'sentinel monitor lab '* ]] || printf '%s\n' "$theirs" "sentinel announce-ip $address" >/etc/valkey/sentinel.conf
+      sed -i -E "/^(replicaof|slaveof|replica-priority|slave-priority) /d; /^(bind|replica-announce-ip)/{ s/\b$leaderAddress\b/$address/; s/\b$leader\b/$node/ }" /etc/valkey/valkey.conf
+      # A cluster that announces host names gets to know this node, and the primary, by name.
+      if grep -qE "^replica-announce-ip \"?$node\b" /etc/valkey/valkey.conf; then own=$node primary=$leader; else own=$address primary=$leaderAddress; fi
+      theirs=$(base64 -d <<<"$secretSentinel" | sed -E "s/^(sentinel monitor lab) \S+/\1 $primary/; /^bind /s/\b(${addresses// /|})\b/$address/")
+      [[ $theirs != *'sentinel monitor lab '* ]] || printf '%s\n' "$theirs" "sentinel announce-ip $own" >/etc/valkey/sentinel.conf
   - title: Start a replica
     run: |
       printf '\n%s\n' "replicaof $leaderAddress $valkeyPort" >>/etc/valkey/valkey.conf
@@ -721,6 +723,9 @@ troubles:
 variants:
   other-ports:
     title: The servers use port 6380, and the Sentinels port 26380
+    check: |
+      valkey-cli -e -p 6380 PING
+      valkey-cli -e -p 26380 PING
     stage:
       - { on: all, run: systemctl stop sentinel }
       - on: all
@@ -736,6 +741,9 @@ variants:
           until valkey-cli -e -p 26380 SENTINEL CKQUORUM lab | grep 'OK 3'; do sleep 1; done
   acl-users:
     title: Replicas and Sentinels log in as users of their own
+    check: |
+      valkey-cli -e CONFIG GET primaryuser | grep -x replica
+      grep '^sentinel auth-user lab sentinel' /etc/valkey/sentinel.conf
     stage:
       - on: all
         run: |
@@ -751,6 +759,9 @@ variants:
           until valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
   host-names:
     title: Servers and Sentinels announce their names
+    check: |
+      valkey-cli -e CONFIG GET replica-announce-ip | grep -x "$node"
+      grep -E "^sentinel announce-ip .?$node" /etc/valkey/sentinel.conf
     stage:
       - on: all
         run: |

@@ -97,7 +97,10 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
       ...listFaultScripts(['troubles', name, 'stage'], `trouble ${name}: stage`, stage),
       ...listFaultScripts(['troubles', name, 'mend'], `trouble ${name}: mend`, mend),
     ]),
-    ...variants.flatMap(({ name, stage }) => listFaultScripts(['variants', name, 'stage'], `variant ${name}`, stage)),
+    ...variants.flatMap(({ name, stage, check = null }) => [
+      ...listFaultScripts(['variants', name, 'stage'], `variant ${name}`, stage),
+      ...scriptIfPresent(['variants', name, 'check'], `variant ${name}: check`, check, { kind: 'move', user: null }),
+    ]),
   ];
 }
 

@@ -229,6 +229,16 @@ const variantShape = section(
   {
     title: required(titleShape, 'What was customised, e.g. `Clients use TLS`.'),
     stage: required(faultStepListShape, 'The steps that customise the lab, in order.'),
+    check: optional(
+      scriptShape,
+      null,
+      'Succeeds on every member while the variant is in place, and fails on some member before the staging. It runs again after `member add`, also on the new member, and after a drill. `$leader`, `$follower` and `$other` are those of `stage`.',
+    ),
+    refusesMembers: optional(
+      titleShape,
+      null,
+      'A text in the message with which the recipe refuses `member add` in this variant. Default: the addition must work.',
+    ),
     expect: optional(
       expectedVerdictShape,
       null,

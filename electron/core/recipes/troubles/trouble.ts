@@ -233,12 +233,20 @@ export interface ClientScripts {
 /**
  * A healthy cluster that was customised as its product's guides describe, e.g. with other ports or TLS. `quorate recipe
  * test` stages it like a trouble, as the case `variants/NAME`. The lab must then stay healthy, no repair may be
- * offered, and clients must work. Without `expect`, the headline must keep the deployed lab's colour and margin.
+ * offered, and clients must work. Without `expect`, the headline must keep the deployed lab's colour and margin. The
+ * variant must also survive `member add` and a drill.
  */
 export interface HealthyVariant extends Pick<
   Trouble,
   'name' | 'title' | 'nodes' | 'settings' | 'stage' | 'expect' | 'claims' | 'stableMs'
 > {
+  /**
+   * Succeeds on every member while the variant is in place, including a new member. It gets the variables of `stage`,
+   * with the same roles. Only a recipe folder may leave it out.
+   */
+  readonly check?: Script | null;
+  /** If set, `member add` must be refused with a message that contains this text. */
+  readonly refusesMembers?: string | null;
   /** The client's scripts that differ once the variant is staged, e.g. because they name a port. */
   readonly client?: Partial<ClientScripts>;
 }

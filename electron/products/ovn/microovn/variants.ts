@@ -10,6 +10,8 @@ export const microovnVariants: readonly HealthyVariant[] = [
   {
     name: 'restricted-listeners',
     title: 'Chassis use a port with role-based access control, and monitoring has a read-only one',
+    check: `ovn-sbctl get-connection | grep 'role="ovn-controller" pssl:16642'
+ovn-sbctl get-connection | grep 'read-only.*ptcp:26642'`,
     stage: [
       { on: 'leader', run: addListenerScript('pssl:16642', 'role=ovn-controller') },
       { on: 'leader', run: addListenerScript('ptcp:26642', 'read_only=true') },
@@ -20,6 +22,7 @@ export const microovnVariants: readonly HealthyVariant[] = [
   {
     name: 'central-moved',
     title: 'The service central was moved to a fourth member',
+    check: `[ "$node" != "$follower" ] || ! systemctl is-active snap.microovn.ovn-northd`,
     nodes: 4,
     stage: [
       { on: 'all', run: 'systemctl is-active snap.microovn.ovn-northd || microovn enable central' },
@@ -31,6 +34,7 @@ export const microovnVariants: readonly HealthyVariant[] = [
   {
     name: 'own-authority',
     title: "All certificates were issued again, by the operator's own authority",
+    check: 'openssl x509 -in /var/snap/microovn/common/data/pki/ovn-controller-cert.pem -noout -issuer | grep authority',
     stage: [
       {
         on: 'leader',
@@ -40,5 +44,14 @@ microovn certificates set-ca --cert /root/ca.crt --key /root/ca.key`,
       { on: 'all', run: `snap restart microovn\n${retryScript('microovn cluster list')}` },
       awaitChassisStep,
     ],
+  },
+  {
+    name: 'central-only',
+    title: 'A member only runs the service central',
+    check: '[ "$node" != "$follower" ] || ! systemctl is-active snap.microovn.chassis',
+    // The demo has a workload on every member.
+    settings: { demo: false },
+    stage: [{ on: 'follower', run: 'microovn disable chassis && microovn disable switch' }, awaitChassisStep],
+    client: { works: 'ovn-nbctl --timeout=6 --wait=hv sync' },
   },
 ];

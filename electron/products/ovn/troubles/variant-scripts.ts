@@ -35,3 +35,13 @@ openssl x509 -out cacert.pem <<<"$authority"
 openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$node" -CA cacert.pem -CAkey <(echo "$authority") -keyout "$node-privkey.pem" -out "$node-cert.pem"`,
   },
 ];
+
+/**
+ * Returns a script that fails unless each entry in the lists of a node's Open vSwitch matches a pattern of `grep -E`.
+ */
+export const checkRemotesScript = (pattern: string, keys = 'ovn-nb ovn-remote'): string => `for key in ${keys}; do
+  ovs-vsctl get open . external_ids:$key | grep -Ex '"?(${pattern},?)+"?'
+done`;
+
+/** The first line of a variant's `check` that does not apply to a new member. */
+export const skipNewMemberScript = '[[ " $leader $follower $other " == *" $node "* ]] || exit 0';

@@ -1,8 +1,9 @@
 import type { HealthyVariant } from '../../../core/recipes/troubles/trouble.ts';
 import { clientPasswordFile, postgresConfigFolder } from '../commands.ts';
-import { alterSystemScript, sqlScript } from './scripts.ts';
+import { alterSystemScript, restartServerScript, sqlScript } from './scripts.ts';
 
 const hbaFile = `${postgresConfigFolder}/pg_hba.conf`;
+const archiveFolder = '/var/lib/postgresql/archive';
 const reloadScript = 'systemctl reload postgresql';
 
 /** The step that waits until the primary streams to this many standbys. */
@@ -12,11 +13,16 @@ const awaitStandbys = (count: number, condition = 'true') =>
     run: `timeout 90 sh -c "until psql -XAtc \\"SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND ${condition}\\" | grep -qx ${count}; do sleep 0.5; done"`,
   }) as const;
 
+/** Returns a script that fails unless a query on the node's server returns true. */
+export const checkSqlScript = (condition: string) => `psql -XAtc "SELECT ${condition}" | grep -x t`;
+
 /** Returns the variants of a single server, which apply to every recipe with PostgreSQL. */
 export const postgresServerVariants = (on: 'leader' | 'all'): readonly HealthyVariant[] => [
   {
     name: 'scram-everywhere',
     title: 'Even the superuser needs a password on the unix socket',
+    check: `${on === 'all' ? '' : '[ "$node" = "$leader" ] || exit 0\n'}grep -E '^local +all +postgres +scram' ${hbaFile}
+${checkSqlScript('true')}`,
     stage: [
       { on, run: `printf '\\n*:*:*:postgres:variant\\n' >>${clientPasswordFile} && chmod 600 ${clientPasswordFile}` },
       { on: 'leader', run: sqlScript("ALTER ROLE postgres PASSWORD 'variant'") },
@@ -36,6 +42,7 @@ export const postgresVariants: readonly HealthyVariant[] = [
   {
     name: 'cascading',
     title: 'A standby follows the other standby, by a URI',
+    check: `[ "$node" != "$follower" ] || ${checkSqlScript("current_setting('primary_conninfo') LIKE 'postgresql://%'")}`,
     stage: [
       { on: 'follower', run: alterSystemScript("primary_conninfo = 'postgresql://replicator@$otherAddress:5432'") },
       awaitStandbys(1),
@@ -44,6 +51,11 @@ export const postgresVariants: readonly HealthyVariant[] = [
   {
     name: 'named-standbys',
     title: 'Commits wait for standbys with other application names',
+    check: `case $node in
+  "$leader") ${checkSqlScript("current_setting('synchronous_standby_names') = 'ANY 1 (east, west)'")} ;;
+  "$follower") ${checkSqlScript("current_setting('primary_conninfo') LIKE '%application_name=east%'")} ;;
+  "$other") ${checkSqlScript("current_setting('primary_conninfo') LIKE '%application_name=west%'")} ;;
+esac`,
     stage: [
       ...(
         [
@@ -59,5 +71,31 @@ export const postgresVariants: readonly HealthyVariant[] = [
       { on: 'leader', run: alterSystemScript("synchronous_standby_names = 'ANY 1 (east, west)'") },
       awaitStandbys(2, "sync_state = 'quorum'"),
     ],
+  },
+  {
+    name: 'slots-and-archive',
+    title: 'Standbys use replication slots, the write-ahead log is archived, and the log is written as JSON',
+    check: `${checkSqlScript("current_setting('archive_mode') = 'on' AND current_setting('log_destination') = 'jsonlog'")}
+${checkSqlScript("NOT pg_is_in_recovery() OR (SELECT slot_name FROM pg_stat_wal_receiver) = '${node/-/_}'")}
+${checkSqlScript('NOT EXISTS (SELECT FROM pg_replication_slots WHERE NOT active)')}`,
+    stage: [
+      {
+        on: 'all',
+        run: `printf '%s\\n' 'archive_mode = on' "archive_command = 'mkdir -p ${archiveFolder} && cp %p ${archiveFolder}/%f'" 'logging_collector = on' "log_destination = 'jsonlog'" >${postgresConfigFolder}/conf.d/own.conf
+${restartServerScript}`,
+      },
+      {
+        on: 'leader',
+        run: `for name in $follower $other; do ${sqlScript("SELECT pg_create_physical_replication_slot('${name/-/_}')")}; done`,
+      },
+      { on: 'followers', run: alterSystemScript("primary_slot_name = '${node/-/_}'") },
+      awaitStandbys(2, 'pid IN (SELECT active_pid FROM pg_replication_slots)'),
+    ],
+  },
+  {
+    name: 'own-settings',
+    title: 'Each server has a value of its own from ALTER SYSTEM',
+    check: `case $node in "$leader" | "$follower" | "$other") ${checkSqlScript("current_setting('work_mem') = '1${node#node-}MB'")} ;; esac`,
+    stage: [{ on: 'all', run: alterSystemScript("work_mem = '1${node#node-}MB'") }],
   },
 ];

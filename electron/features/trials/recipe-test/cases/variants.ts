@@ -15,13 +15,15 @@ import { getWorstCheckResult, type CaseCheck } from '../report.ts';
 import { judgeTroubleState } from '../troubles/judge-state.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { tryAllowedLoss } from './troubles.ts';
+import { judgeUnstagedLab, judgeVariantInPlace, tryDrill, tryMemberAddition } from './variant-changes.ts';
 
 /** How long a lab has to stay healthy by default. Most warnings only appear once their state has lasted for a while. */
 const defaultStableMs = 20_000;
 
 /**
  * Returns a recipe-test case for each healthy variant. A case customises a lab, and checks that Quorate raises no false
- * alarm, that clients work, and that the lab survives the loss that its headline allows.
+ * alarm, that clients work, that `member add` and a drill keep the customisation, and that the lab survives the loss
+ * that its headline allows.
  */
 export const healthyVariantCases = (variants: readonly HealthyVariant[]): readonly RecipeTestCase[] =>
   variants.map((variant) => ({
@@ -44,6 +46,7 @@ async function tryVariant(baseContext: CaseContext, variant: HealthyVariant): Pr
   const roleAssignment = new RoleAssignment(lab.view, { leader: roles.leader, followers: roles.followers });
   const user = await SimulatedUser.create(lab);
   const claims = listClaims(variant, lab.view, user);
+  if (variant.check != null) reportCheck(await judgeUnstagedLab(lab, variant.check, roleAssignment));
   if (await new FaultStepRunner(user, roleAssignment, reportProgress).run(variant.stage)) {
     const client = new CanaryClient({ ...recipe, canary: { ...scripts, ...variant.client } }, lab);
     const trouble: Trouble = { stableMs: defaultStableMs, ...variant, says: null, claims };
@@ -52,6 +55,10 @@ async function tryVariant(baseContext: CaseContext, variant: HealthyVariant): Pr
     reportCheck(await judgeFreshView(user));
     const clientFailure = await describeClientFailure(client);
     reportCheck(buildCheck('law 2: work on each node', 'it gets done', clientFailure, client.lastFailureOutput));
+    const staged = { variant, roleAssignment, user, client };
+    reportCheck(await judgeVariantInPlace(staged, 'after the staging'));
+    if (!hasFailed()) await tryMemberAddition(context, staged);
+    if (!hasFailed()) await tryDrill(context, staged);
     if (!hasFailed() && !context.skipsSlowKills) await tryAllowedLoss(context, client);
   } else reportCheck({ what: 'stage it', claimed: 'it can be staged', happened: 'not in this lab', result: 'skipped' });
   // The recipe test itself destroys or keeps the lab of a failed case.

@@ -132,6 +132,20 @@ export class LabFixture {
     return name;
   }
 
+  /**
+   * Runs a trial, such as a drill, in the current lab. A lab has only one trial record, so that of the recipe test
+   * yields meanwhile. If the process is killed then, the next recipe test removes the lab.
+   */
+  async runTrial(lab: TestedLab, start: Parameters<TestedLab['performRun']>[0]): Promise<void> {
+    const { openTrials } = this.options.backend;
+    await openTrials.removeRecord(lab.name);
+    try {
+      await lab.performRun(start);
+    } finally {
+      await openTrials.write(lab.name, createTrialRecord('recipe-test', null));
+    }
+  }
+
   #clear(): void {
     this.#lab?.close();
     this.#labName = this.#lab = this.#baseline = this.#shapeJson = null;
