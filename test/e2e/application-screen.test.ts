@@ -6,10 +6,12 @@ import { clientNode, hangingApplication, withPartition } from './lab/application
 import { experimentRun, splitBrain } from './lab/experiment-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { healthy, openView } from './lab/screen.ts';
+import { changedTimers, changedTimerText } from './lab/timers.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 
-const report = { ...splitBrain('a1', false), application: hangingApplication };
+const stalls = [{ from: 4000, to: 50_000, faults: ['Isolate node-1'], hasErrors: false }];
+const report = { ...splitBrain('a1', false), timers: changedTimers, application: { ...hangingApplication, stalls } };
 const { lab, name, title, description } = report;
 const schedule = { steps: ['Isolate the leader'], waits: 0, mayErase: false, firstFault: null, problems: [] };
 const preview: ExperimentPreview = { name, title, description, ...schedule };
@@ -65,8 +67,12 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await sheet.getByLabel('Ready after').fill('connected');
   await sheet.getByLabel('More variables').fill("GREETING='a b' PGHOST=");
   await sheet.getByLabel('Time to get ready').fill('5m');
+  await sheet.getByLabel('Signal to send').fill('KILL');
+  await expect(start).toBeDisabled();
+  await sheet.getByLabel('Signal to send').fill('term');
+  await sheet.getByLabel('Fail if it misses a fault').check();
   await expect(sheet).toContainText(
-    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s -- npm test',
+    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s --all-faults --stop-signal SIGTERM -- npm test',
   );
   await expect(sheet).toContainText('What your application writes meanwhile can be lost');
   await expectAccessible(page, 'the form of an application');
@@ -82,11 +88,14 @@ test('the Test sheet starts an experiment with an application, and its panel sho
         command: ['npm', 'test'],
         ready: 'connected',
         variables: ['GREETING=a b', 'PGHOST='],
+        needsAllFaults: true,
+        stopSignal: 'SIGTERM',
       },
     });
   await expect(page.getByRole('list', { name: 'latest lines' })).toContainText('20 orders are stored');
   server.run(experimentRun('done', report));
   await expect(page.getByRole('region', { name: 'Experiment: Split brain' })).toContainText('app failed');
+  await expect(page.getByRole('region', { name: 'Experiment: Split brain' })).toContainText(changedTimerText);
 });
 
 test("Results puts the application's lines between the faults, as text", async ({ page }) => {
@@ -98,6 +107,8 @@ test("Results puts the application's lines between the faults, as text", async (
   const article = page.getByRole('article');
   await expect(article.getByRole('heading', { level: 1 })).toContainText('app failed');
   await expect(article).toContainText("Quorate's own clients wrote again at");
+  await expect(article).toContainText('Nothing shows that it would recover by itself');
+  await expect(article).toContainText(changedTimerText);
   const rows = article.getByRole('list', { name: "Your application's output" }).getByRole('listitem');
   await expect(rows).toContainText([
     '20 orders are stored',

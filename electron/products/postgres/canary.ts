@@ -10,11 +10,12 @@ import {
   awaitPostgresCommand,
   pidFile,
   promotePostgresCommand,
-  rewindCommand,
   psqlCommand,
   stopPostgresCommand,
   startPostgresUnitCommand,
 } from './commands.ts';
+import { rewindOrCopyCommand } from './actions/replace-data.ts';
+import { hasOnlyTestWrites } from './replicas/test-writes.ts';
 import { resumeSynchronousCommand, suspendSynchronousCommands } from './actions/synchronous.ts';
 import { followPrimaryCommand, listStandbysToRepoint, restartAsStandbyCommands } from './standby-settings.ts';
 import { requirePostgresDatabase, locateServer } from './server-state.ts';
@@ -41,9 +42,10 @@ export const createPostgresClientSpec = (
   // What an experiment needs for a failover or a switchover, since neither is automatic.
   manualFailover: {
     promoteActionId: 'promote',
-    chooseFollowAction: (node) => ({ action: 'rejoin', node }),
+    chooseFollowAction: (node) => ({ action: 'rejoin', node, settings: { how: 'auto' } }),
     replicaOverwritingActionIds: [],
     digester: computeDataDigest,
+    hasOnlyTestWrites,
     buildWriteBlockCommands,
   },
   // The failover of a drill: promotes the best standby, and points the other standbys and the clients at it.
@@ -75,7 +77,7 @@ export const createPostgresClientSpec = (
     return [
       awaitPostgresCommand(target),
       stopPostgresCommand(target),
-      ...restartAsStandbyCommands(server, primary, rewindCommand(server, primary)),
+      ...restartAsStandbyCommands(server, primary, rewindOrCopyCommand(server, primary)),
       ...(wasSynchronous ? [resumeSynchronousCommand(candidate, target)] : []),
       ...repointClients(drill, [target], candidate),
     ];

@@ -11,6 +11,7 @@ import { TrialActions, type PlanAction } from '../faults/trial-actions.ts';
 import { buildFaultGuardSteps, waitUntilSafeToEndFaults, type EndingFaults } from '../faults/guard.ts';
 import { UserDataChecker } from '../faults/user-data-checker.ts';
 import { FailoverDriver } from '../faults/failover-driver.ts';
+import { readChangedTimers } from '../read-timers.ts';
 import type { Results } from '../results.ts';
 import { runTrial, type TrialConductor } from '../run-trial.ts';
 import type { TrialStage } from '../trial-stage.ts';
@@ -54,6 +55,10 @@ export class ExperimentRun implements TrialConductor {
   ) {
     const { application } = dependencies;
     this.#progress = { startedAt: null, stoppedAt: null, isScheduleComplete: false, finalRead: null, application };
+    // The actions of the rollback are no faults that an application could miss.
+    application?.trackFaults(() =>
+      trial.timeline.listSpans(0).filter(({ from }) => from < (this.#progress.stoppedAt ?? Infinity)),
+    );
   }
 
   isRolledBack(): boolean {
@@ -80,7 +85,7 @@ export class ExperimentRun implements TrialConductor {
     const failoverDriver = new FailoverDriver(stage, trial, actions, disks);
     // Ending a fault brings a node back, which can lose data. Unless the user accepts that, wait until it is safe.
     const waitUntilSafe = async (endingFaults?: EndingFaults) => {
-      if (!dependencies.force) await waitUntilSafeToEndFaults(trial, endingFaults);
+      if (!dependencies.force) await trial.timeline.recordCheck(() => waitUntilSafeToEndFaults(trial, endingFaults));
     };
     const stepRunner = new ScheduleStepRunner(stage, trial, {
       waitUntilSafe,
@@ -93,6 +98,7 @@ export class ExperimentRun implements TrialConductor {
     });
     const applicationSteps = dependencies.application && new ApplicationSteps(stage, trial, dependencies.application);
     await stage.runSteps(this.#buildGuardSteps());
+    this.#updateProgress(await readChangedTimers(trial.deps, trial.lab));
     try {
       await runTrial(stage, trial, {
         runSchedule: () => this.#runSchedule(stage, stepRunner, applicationSteps),

@@ -16,7 +16,7 @@ import { endsBeforeFork, computeFork, getCurrentTimeline, type WalState } from '
 import { awaitWalCatchUp, postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import { queryWalState } from '../replicas/read-wal-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
-import { checkReplicationLogin, } from './standby-steps.ts';
+import { checkReplicationLogin } from './standby-steps.ts';
 import { restartAsStandbyCommands } from '../standby-settings.ts';
 import { locateServer } from '../server-state.ts';
 
