@@ -72,7 +72,7 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
       commandsStep(
         'forget',
         'Remove the lost chassis',
-        [lostNodes.flatMap((lostNode) => buildChassisCleanupCommands(survivor, lostNode, hasDemoWorkloads))],
+        [lostNodes.flatMap((lostNode) => buildChassisCleanupCommands(survivor, lostNode, hasDemoWorkloads, change))],
         {
           isTemporaryRefusal: hasNoLeader,
         },

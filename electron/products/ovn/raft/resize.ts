@@ -15,6 +15,7 @@ import {
   getRaftClientSocket,
   getRaftControlSocket,
   raftDatabases,
+  formatClientAddress,
   formatRaftAddress,
   type RaftServerNode,
   raftServices,
@@ -89,7 +90,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
             buildKickCommands(adminNode, database, [formatRaftAddress(database, labNode, transport)]),
           ),
           ...nodesToUpdate.map((other) => buildEditRemotesCommand(other.node, rollback)),
-          ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts),
+          ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts, rollback),
         ],
       },
     ),
@@ -173,7 +174,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
       commandsStep(
         `forget:${node}`,
         `Delete the chassis of ${node}`,
-        [[...stopCommands, ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts)]],
+        [[...stopCommands, ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts, removal)]],
         {
           isTemporaryRefusal: hasNoLeader,
         },
@@ -195,7 +196,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
           .map((other) => buildAddressUpdateCommands(view.nodes, other.node, removal)),
         [
           ...buildAddressUpdateCommands(view.nodes, adminNode, removal),
-          ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts),
+          ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts, removal),
         ],
       ],
       { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
@@ -298,14 +299,28 @@ const buildAddressUpdateCommands = (nodes: KnownNodes, node: string, change: Ser
   serviceCommand(nodes, node, 'try-restart', ovnServices.northd),
 ];
 
-/** Builds the commands that delete a node's chassis and any demo workload port. They run on `adminNode`. */
+/**
+ * Builds the commands that delete a node's chassis and any demo workload port. They run on `adminNode`, and name the
+ * Southbound's servers, because its own list may have relays, which `ovn-sbctl` refuses.
+ */
 export function buildChassisCleanupCommands(
   adminNode: string,
   node: string,
   hasDemoPorts: boolean,
+  { servers, transport }: ServerChange,
 ): readonly NodeCommand[] {
+  const southbound = raftDatabases.filter(({ id }) => id === 'sb');
+  const remotes = southbound.flatMap((database) => servers.map((one) => formatClientAddress(database, one, transport)));
   return [
-    nodeCommand(adminNode, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
+    nodeCommand(
+      adminNode,
+      'ovn-sbctl',
+      `--db=${remotes.join(',')}`,
+      '--timeout=20',
+      '--if-exists',
+      'chassis-del',
+      node,
+    ),
     ...(hasDemoPorts
       ? [nodeCommand(adminNode, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
       : []),

@@ -1,4 +1,5 @@
 import type { HealthyVariant } from '../../../core/recipes/troubles/trouble.ts';
+import { writeToNorthboundScript } from '../troubles/client.ts';
 import {
   awaitChassisStep,
   checkRemotesScript,
@@ -81,5 +82,7 @@ systemctl restart ovn-northd`,
       { on: 'all', run: editRemotesScript('s/:6642/:16642/g', 'ovn-remote') },
       awaitChassisStep,
     ],
+    // `ovn-sbctl` refuses relays, since it wants the leader.
+    client: { write: `export OVN_SB_DB=tcp:\${addresses// /:6642,tcp:}:6642\n${writeToNorthboundScript}` },
   },
 ];

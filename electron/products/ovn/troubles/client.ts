@@ -18,6 +18,9 @@ const listWritesArgs = "--bare --columns=name list Address_Set | sed -n 's/^q[.]
 const buildWriteScript = (timeoutSeconds: number) =>
   `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${testRow} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${testRow})" ]`;
 
+/** The script `write` of {@link chassisClient}. */
+export const writeToNorthboundScript = buildWriteScript(4);
+
 /** Returns a script that checks whether the node's own server has the test write. */
 const buildLocalReadScript = (runFolder: string) =>
   `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${testRow})" ]`;
@@ -31,7 +34,7 @@ const buildLocalReadScript = (runFolder: string) =>
 export const chassisClient = (runFolder: string, failoverSeconds: number): ClientScripts => ({
   database: 'nb',
   failover: failoverSeconds,
-  write: buildWriteScript(4),
+  write: writeToNorthboundScript,
   has: buildLocalReadScript(runFolder),
   list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${listWritesArgs}`,
   // `works` checks the rest of a healthy lab: it waits until all chassis are up to date, then pings the other nodes'
