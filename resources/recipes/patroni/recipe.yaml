@@ -234,8 +234,9 @@ join:
   - title: Add the address of its etcd
     on: all
     run: |
-      for member in $members; do
-        sed -i -E "/^etcd3:/,/^[a-z]/{ /\b(${member%=*}|${member#*=}):/!s/(hosts: *\"?([^\" ]*,)?(${addresses// /|}):$etcdPort[^\" }]*)/\1,${member#*=}:$etcdPort/ }" /etc/patroni/config.yml
+      names=$(sed -E 's/=\S+//g; s/ /|/g' <<<"$members")
+      for form in "$address ${addresses// /|}" "$node $names"; do
+        sed -i -E "/^etcd3:/,/^[a-z]/{ /\b($node|$address):/!s/hosts: *\"?([^\" ]*,)?(${form#* }):$etcdPort[^\" }]*/&,${form% *}:$etcdPort/ }" /etc/patroni/config.yml
       done
   - title: Turn strict mode on again, if a recovery has turned it off
     on: leader
@@ -272,9 +273,12 @@ forget:
   - title: Update the addresses of etcd
     on: others
     run: &forgetHosts |
-      for entry in $(sed -n '/^etcd3:/,/^[a-z]/p' /etc/patroni/config.yml | grep -oP "\b(${address%.*}\.\d+|node-\d+)(?=:$etcdPort\b)"); do
-        [[ " ${members//=/ } " != *" $entry "* ]] || continue
-        sed -i -E "/^etcd3:/,/^[a-z]/{ /^ *- *.?$entry:/d; s/, *$entry:$etcdPort|\b$entry:$etcdPort, *//; s/\b$entry:/${addresses%% *}:/ }" /etc/patroni/config.yml
+      list() { sed -n '/^etcd3:/,/^[a-z]/p' /etc/patroni/config.yml | grep -oP "[\w.-]+(?=:$etcdPort\b)"; }
+      for host in $(list); do
+        [[ $host =~ ^(node-|${address%.*}\.1)[1-7]$ && " ${members//=/ } " != *" $host "* ]] || continue
+        # The list must not become empty.
+        if [ "$(list | wc -l)" = 1 ]; then edit="s/\b$host:/${addresses%% *}:/"; else edit="/^ *- *.?$host:/d; s/, *$host:$etcdPort|\b$host:$etcdPort, *//"; fi
+        sed -i -E "/^etcd3:/,/^[a-z]/{ $edit }" /etc/patroni/config.yml
       done
 
 actions:
