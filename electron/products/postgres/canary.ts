@@ -17,7 +17,12 @@ import {
 import { rewindOrCopyCommand } from './actions/replace-data.ts';
 import { hasOnlyTestWrites } from './replicas/test-writes.ts';
 import { resumeSynchronousCommand, suspendSynchronousCommands } from './actions/synchronous.ts';
-import { followPrimaryCommand, listStandbysToRepoint, restartAsStandbyCommands } from './standby-settings.ts';
+import {
+  followPrimaryCommand,
+  ifDivergedCommand,
+  listStandbysToRepoint,
+  restartAsStandbyCommands,
+} from './standby-settings.ts';
 import { requirePostgresDatabase, locateServer } from './server-state.ts';
 
 /**
@@ -73,11 +78,21 @@ export const createPostgresClientSpec = (
     const { target } = drill;
     const [, turnOffSynchronous] = suspendSynchronousCommands(candidate);
     const wasSynchronous = executedCommands.some((command) => isSameCommand(command, turnOffSynchronous));
-    const [server, primary] = [locateServer(drill, target), locateServer(drill, candidate)];
+    const primary = locateServer(drill, candidate);
+    const buildRewind = (node: string) => {
+      const server = locateServer(drill, node);
+      return [
+        stopPostgresCommand(node),
+        ...restartAsStandbyCommands(server, primary, rewindOrCopyCommand(server, primary)),
+      ];
+    };
+    const otherStandbys = listStandbys(drill).filter((node) => node !== candidate);
     return [
       awaitPostgresCommand(target),
-      stopPostgresCommand(target),
-      ...restartAsStandbyCommands(server, primary, rewindOrCopyCommand(server, primary)),
+      ...buildRewind(target),
+      // The candidate was chosen before the fault, so another standby may have received more. The old primary had those
+      // commits too, and the guard has compared it.
+      ...otherStandbys.map((node) => ifDivergedCommand(node, buildRewind(node))),
       ...(wasSynchronous ? [resumeSynchronousCommand(candidate, target)] : []),
       ...repointClients(drill, [target], candidate),
     ];

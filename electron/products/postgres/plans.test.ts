@@ -192,13 +192,14 @@ describe('a drill', () => {
       expect.stringMatching(/^node-3: .*host=172\.28\.0\.12/),
     ]);
     const back = lines(canary.buildRejoinCommands?.(drill, promoted));
-    expect(back.map((line) => /await-server|stop|umask|pg_rewind|create-slot|start/.exec(line)?.[0])).toEqual([
+    expect(back.map((line) => /await-server|diverged|stop|umask|pg_rewind|create-slot|start/.exec(line)?.[0])).toEqual([
       'await-server',
       'stop',
       'umask',
       'pg_rewind',
       'create-slot',
       'start',
+      'diverged',
     ]);
     expect(canary.buildRejoinCommands?.(drill, [])).toEqual([]);
   });

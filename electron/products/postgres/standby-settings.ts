@@ -2,12 +2,14 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { nodeCommand } from '../../core/recipes/commands.ts';
 import { findReplica } from '../../core/recipes/manual-promotion.ts';
+import { formatCommandLine } from '../../core/steps/command-line.ts';
 import type { NodeCommand } from '../../core/steps/step.ts';
 import {
   asPostgres,
   buildPrimaryConninfo,
   postgresBinFolder,
   postgresConfigFolder,
+  psqlQueryCommand,
   startPostgresCommand,
   type PostgresServer,
 } from './commands.ts';
@@ -134,3 +136,23 @@ export const restartAsStandbyCommands = (
   adaptCopiedSettingsCommand(server, primary),
   startPostgresCommand(server),
 ];
+
+/**
+ * Whether a standby has replayed WAL beyond the start of the newest timeline that it knows, without having any WAL of
+ * that timeline. Such a standby was ahead of the promoted one, and can never follow it.
+ */
+const hasDivergedQuery = `SELECT pg_last_wal_replay_lsn() > substring(pg_read_file('pg_wal/' || history.name) FROM '([0-9A-F]+/[0-9A-F]+)[^/]*$')::pg_lsn
+  AND NOT EXISTS (SELECT FROM pg_ls_waldir() WHERE length(name) = 24 AND left(name, 8) = left(history.name, 8))
+FROM pg_ls_waldir() AS history WHERE name LIKE '%.history' ORDER BY name DESC LIMIT 1`;
+
+/** Builds a command that runs these commands on a standby only if it has diverged from the newest timeline. */
+export const ifDivergedCommand = (node: string, commands: readonly NodeCommand[]): NodeCommand =>
+  nodeCommand(
+    node,
+    ...['sh', '-ec'],
+    [
+      `diverged=$(${formatCommandLine(psqlQueryCommand(node, hasDivergedQuery))})`,
+      '[ "$diverged" = t ] || exit 0',
+      ...commands.map((command) => formatCommandLine(command)),
+    ].join('\n'),
+  );
