@@ -272,6 +272,8 @@ export function startOvnClientsStep(
       buildWorkloadMtuCommand(labNode.node),
       ...demoCommands(labNode),
     ]),
+    // After a reload, HAProxy sends clients to a new server until its first check, and then ends their connections.
+    { isTemporaryRefusal: (output) => /database connection failed|not allowed/.test(output) },
   );
 }
 
