@@ -1,6 +1,6 @@
 import type { HealthyVariant } from '../../../core/recipes/troubles/trouble.ts';
-import { clientPasswordFile, postgresConfigFolder } from '../commands.ts';
-import { alterSystemScript, restartServerScript, sqlScript } from './scripts.ts';
+import { clientPasswordFile, postgresConfigFolder, replicatorPasswordFile } from '../commands.ts';
+import { alterSystemScript, asPostgresScript, restartServerScript, sqlScript } from './scripts.ts';
 
 const hbaFile = `${postgresConfigFolder}/pg_hba.conf`;
 const archiveFolder = '/var/lib/postgresql/archive';
@@ -25,6 +25,8 @@ export const postgresServerVariants = (on: 'leader' | 'all'): readonly HealthyVa
 ${checkSqlScript('true')}`,
     stage: [
       { on, run: `printf '\\n*:*:*:postgres:variant\\n' >>${clientPasswordFile} && chmod 600 ${clientPasswordFile}` },
+      // A drill's guard queries the server as the user postgres.
+      { on, run: asPostgresScript(`umask 077; echo "*:*:*:postgres:variant" >>${replicatorPasswordFile}`) },
       { on: 'leader', run: sqlScript("ALTER ROLE postgres PASSWORD 'variant'") },
       {
         on,
