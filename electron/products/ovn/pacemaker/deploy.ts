@@ -127,11 +127,7 @@ function planBalancerSetup(
   if (!settings.hasLoadBalancer) return [];
   const hasBalancerStarted = lab.resources.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const nodeNames = labNodes.map(({ node }) => node);
-  return [
-    configureHaproxyStep('Configure the servers in HAProxy', nodeNames, lab, settings, {
-      shouldReload: hasBalancerStarted,
-    }),
-  ];
+  return [configureHaproxyStep(nodeNames, lab, settings, hasBalancerStarted)];
 }
 
 interface ClusterSetup {
@@ -276,6 +272,8 @@ export function startOvnClientsStep(
       buildWorkloadMtuCommand(labNode.node),
       ...demoCommands(labNode),
     ]),
+    // After a reload, HAProxy sends clients to a new server until its first check, and then ends their connections.
+    { isTemporaryRefusal: (output) => /database connection failed|not allowed/.test(output) },
   );
 }
 

@@ -1,13 +1,7 @@
 import type { NodeCommand, Operator, Step } from '../../../core/steps/step.ts';
 import { commandsStep, procedureStep } from '../../../core/recipes/commands.ts';
-import {
-  asPostgres,
-  baseBackupCommand,
-  postgresBinFolder,
-  rewindCommand,
-  startPostgresCommand,
-  type PostgresServer,
-} from '../commands.ts';
+import { asPostgres, baseBackupCommand, postgresBinFolder, rewindCommand, type PostgresServer } from '../commands.ts';
+import { restartAsStandbyCommands } from '../standby-settings.ts';
 import { findFork } from '../replicas/find-fork.ts';
 import { endsBeforeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
 import { listWalSegments, type LiveWalState } from '../replicas/read-wal-state.ts';
@@ -67,10 +61,15 @@ export function planBaseBackupReplacement(server: PostgresServer, primary: Postg
       ),
     ],
     stepsAfterStop: [
-      commandsStep('swap', `Start ${node} with the copy`, [[shellCommand(node, swap), startPostgresCommand(server)]], {
-        ...rollbackOptions,
-        undo: [shellCommand(node, undoSwap)],
-      }),
+      commandsStep(
+        'swap',
+        `Start ${node} with the copy`,
+        [restartAsStandbyCommands(server, primary, shellCommand(node, swap))],
+        {
+          ...rollbackOptions,
+          undo: [shellCommand(node, undoSwap)],
+        },
+      ),
       commandsStep('tidy', `Delete the old data of ${node}`, [[removeCommand(node, oldFolder)]], { irreversible: {} }),
     ],
   };
@@ -118,7 +117,7 @@ export function planAutomaticReplacement(
       commandsStep(
         'rejoin',
         `Replace the data and start ${node}`,
-        [[shellCommand(node, replace), startPostgresCommand(server), removeCommand(node, oldFolder)]],
+        [[...restartAsStandbyCommands(server, primary, shellCommand(node, replace)), removeCommand(node, oldFolder)]],
         { timeout: timeoutMs, irreversible: { defersCancellation: true } },
       ),
     ],
@@ -169,7 +168,7 @@ export function planRewindReplacement(
       commandsStep(
         'rejoin',
         `Rewind and start ${node}`,
-        [[rewindCommand(server, primary), startPostgresCommand(server)]],
+        [restartAsStandbyCommands(server, primary, rewindCommand(server, primary))],
         {
           timeout: timeoutMs,
           explainFailure: explainRewindFailure,
