@@ -172,7 +172,11 @@ export const parts = [
     images: 'etcd patroni valkey net',
     packages: 'curl etcd-client postgresql-client',
   },
-  { name: 'guard', files: 'engine/guard-*', images: 'etcd patroni valkey postgres pacemaker ovn microovn lxd incus net' },
+  {
+    name: 'guard',
+    files: 'engine/guard-*',
+    images: 'etcd patroni valkey postgres pacemaker ovn microovn lxd incus net',
+  },
   { name: 'recipe-examples', files: 'endurance/recipe-test-examples', images: 'node net' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd patroni valkey net' },
   { ...buildRecipeCasesPart(recipeNames), name: 'evidence', files: 'endurance/evidence' },

@@ -52,7 +52,12 @@ export function memberConfigStep(
  * Returns the step that gives a node, before it joins, the address for clients that `peer` has, if that differs from
  * its address in the cluster. After the join, the change would close the listener for the other members.
  */
-export function clientAddressStep(dialect: LxdDialect, peer: string, node: string, address: string): StepOf<'procedure'> {
+export function clientAddressStep(
+  dialect: LxdDialect,
+  peer: string,
+  node: string,
+  address: string,
+): StepOf<'procedure'> {
   return procedureStep(`listen:${node}`, `Let ${node} listen for clients as ${peer} does`, async (operator) => {
     const { config } = await createQuery(dialect, operator)(peer, '/1.0', configSchema);
     const onPeer = config['core.https_address'];

@@ -44,7 +44,10 @@ systemctl start postgresql`,
 case $node in "$leader" | node-2) ${checkSqlScript("current_setting('max_connections') = '150'")} ;; esac`,
     expect: 'followers',
     stage: [
-      { on: 'leader', run: `sed -i 's/^max_connections = [0-9]*/max_connections = 150/' ${mainConfigFile} && ${restartServerScript}` },
+      {
+        on: 'leader',
+        run: `sed -i 's/^max_connections = [0-9]*/max_connections = 150/' ${mainConfigFile} && ${restartServerScript}`,
+      },
       { on: 'all', run: `echo 'connect_timeout = 5' >>${databaseIniFile}` },
       restartAgents,
       { on: 'node-2', do: 'add-standby' },

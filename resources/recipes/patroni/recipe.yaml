@@ -899,5 +899,8 @@ variants:
       grep '^etcd3: { hosts: "127.0.0.1:2379,' /etc/patroni/config.yml | grep -F "$address:2379"
       patronictl show-config | grep -w archiver
     stage:
-      - { on: all, run: 'sed -i ''/^etcd3:/s/"/"127.0.0.1:2379,/'' /etc/patroni/config.yml && systemctl reload patroni' }
+      - {
+          on: all,
+          run: 'sed -i ''/^etcd3:/s/"/"127.0.0.1:2379,/'' /etc/patroni/config.yml && systemctl reload patroni',
+        }
       - run: patronictl edit-config --force -s slots.archiver.type=physical

@@ -10,7 +10,7 @@ export function buildLxdVariants(dialect: LxdDialect): readonly HealthyVariant[]
     {
       name: 'other-client-port',
       title: 'Clients use port 9443 on all addresses, and metrics have a port of their own',
-    check: `[ "$(${client} config get core.metrics_address)" = :9100 ]
+      check: `[ "$(${client} config get core.metrics_address)" = :9100 ]
 [ "$(${client} config get core.https_address)" = :9443 ]`,
       // The change closes the listener that clients and members have shared, until the daemon restarts.
       stage: (['follower', 'other', 'leader'] as const).map((on) => ({
@@ -23,7 +23,7 @@ until [ "$(${client} cluster list -f csv | grep -c ONLINE)" = 3 ]; do sleep 0.5;
     {
       name: 'other-names',
       title: 'The members have other names than their nodes',
-    check: `for name in $leader $follower $other; do ${client} cluster show "host\${name#node-}"; done`,
+      check: `for name in $leader $follower $other; do ${client} cluster show "host\${name#node-}"; done`,
       stage: [
         {
           on: 'leader',
@@ -34,7 +34,7 @@ until [ "$(${client} cluster list -f csv | grep -c ONLINE)" = 3 ]; do sleep 0.5;
     {
       name: 'extra-objects',
       title: 'There is a second pool, a project, and a group whose member is only scheduled by hand',
-    check: `${client} storage show archive --target $node
+      check: `${client} storage show archive --target $node
 ${client} storage volume show archive backups --project tenant --target $follower
 ${client} cluster group show batch | grep -- "- $follower"
 [ "$(${client} cluster get $follower scheduler.instance)" = manual ]`,
@@ -51,9 +51,9 @@ ${client} cluster set $follower scheduler.instance manual`,
         },
       ],
     },
-      {
+    {
       name: 'event-hubs',
-      title: "Two members are event hubs, and the cluster has a certificate for its host names",
+      title: 'Two members are event hubs, and the cluster has a certificate for its host names',
       check: `for name in $follower $other; do ${client} cluster show $name | grep -- '- event-hub'; done
 openssl x509 -in ${dataFolder}/cluster.crt -noout -subject | grep operator`,
       stage: [
@@ -65,5 +65,5 @@ ${client} cluster update-certificate /root/own.crt /root/own.key`,
         },
       ],
     },
-];
+  ];
 }

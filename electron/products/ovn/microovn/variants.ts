@@ -34,7 +34,8 @@ ovn-sbctl get-connection | grep 'read-only.*ptcp:26642'`,
   {
     name: 'own-authority',
     title: "All certificates were issued again, by the operator's own authority",
-    check: 'openssl x509 -in /var/snap/microovn/common/data/pki/ovn-controller-cert.pem -noout -issuer | grep authority',
+    check:
+      'openssl x509 -in /var/snap/microovn/common/data/pki/ovn-controller-cert.pem -noout -issuer | grep authority',
     stage: [
       {
         on: 'leader',

@@ -1,5 +1,10 @@
 import type { FaultStep, HealthyVariant } from '../../../../core/recipes/troubles/trouble.ts';
-import { awaitChassisStep, checkRemotesScript, editRemotesScript, otherPortsExpression } from '../../troubles/variant-scripts.ts';
+import {
+  awaitChassisStep,
+  checkRemotesScript,
+  editRemotesScript,
+  otherPortsExpression,
+} from '../../troubles/variant-scripts.ts';
 import { buildConfigurationStep, databaseResource } from './scripts.ts';
 
 /** Returns the step that changes parameters of the databases' resource, for which Pacemaker restarts the servers. */
