@@ -89,9 +89,13 @@ it('adding a node to ovn-raft keeps the address of a node that is down, because 
   const lines = listPlannedNodeCommands(
     recipe('ovn-raft').planAddMember({ ...buildSamplePlanInput('ovn-raft', present), node: 'node-4' }),
   );
-  const remotes = lines.filter((line) => line.startsWith('node-1: ovs-vsctl set open_vswitch'));
-  expect(remotes).toHaveLength(1);
-  expect(remotes[0]).toContain('tcp:172.28.0.11:6642,tcp:172.28.0.12:6642,tcp:172.28.0.13:6642,tcp:172.28.0.14:6642');
+  expect(lines.filter((line) => line.startsWith('node-4: ovs-vsctl')).join()).toContain(
+    'tcp:172.28.0.11:6642,tcp:172.28.0.12:6642,tcp:172.28.0.13:6642,tcp:172.28.0.14:6642',
+  );
+  // The lists of the other nodes only get the new server appended.
+  const edits = lines.filter((line) => line.startsWith('node-1: ') && line.includes('external_ids'));
+  expect(edits).toEqual([expect.stringContaining('&,tcp:172.28.0.14:6642')]);
+  expect(edits[0]).not.toContain('s/, *');
 });
 
 it('microovn gets the token from a member that is ONLINE, connected and has a copy of the databases', () => {

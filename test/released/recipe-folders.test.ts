@@ -67,8 +67,9 @@ describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
     const added = readdirSync(join(root, 'resources', 'recipes', recipe), { recursive: true, withFileTypes: true })
       .filter((one) => one.isFile() && !/^Dockerfile$|\.(md|yaml)$/.test(one.name) && !had.includes(one.name))
       .map(({ name }) => name);
+    // Variants only run in the new labs of a recipe test.
     const scripts = JSON.stringify(
-      withoutPrograms(mapTexts(file, (text) => (unpackingPattern.test(text) ? '' : text))),
+      withoutPrograms(mapTexts({ ...file, variants: [] }, (text) => (unpackingPattern.test(text) ? '' : text))),
     );
     expect(added.filter((name) => scripts.includes(name))).toEqual([]);
   });
