@@ -299,15 +299,21 @@ actions:
           valkey-cli -e -p $valkeyPort CONFIG REWRITE
   monitor:
     title: Monitor the primary again
-    help: For a Sentinel after SENTINEL REMOVE. It gets the primary that the others name, and the settings of the lab.
+    help: For a Sentinel after SENTINEL REMOVE. It gets the primary that the others name, and their settings.
     on: node
     effect: none
     steps:
       - title: Tell Sentinel its primary
         run: |
           primary=$(primary-address $addresses)
-          valkey-cli -e -p $sentinelPort SENTINEL MONITOR lab "$primary" $valkeyPort "$quorum"
-          valkey-cli -e -p $sentinelPort SENTINEL SET lab down-after-milliseconds "$downAfter" failover-timeout 4000 auth-pass "${REDISCLI_AUTH:-}"
+          for other in $addresses; do
+            ! theirs=$(valkey-cli -e -t 1 -h "$other" -p $sentinelPort --json SENTINEL PRIMARY lab 2>/dev/null) || break
+          done
+          valkey-cli -e -p $sentinelPort SENTINEL MONITOR lab "$primary" $valkeyPort "$(jq -er .quorum <<<"$theirs")"
+          for key in down-after-milliseconds failover-timeout parallel-syncs; do
+            valkey-cli -e -p $sentinelPort SENTINEL SET lab $key "$(jq -er --arg key $key '.[$key]' <<<"$theirs")"
+          done
+          valkey-cli -e -p $sentinelPort SENTINEL SET lab auth-pass "${REDISCLI_AUTH:-}"
   reset-sentinels:
     title: Let each Sentinel forget those that are gone
     help: Runs SENTINEL RESET on one Sentinel after the other. Each then finds the running Sentinels and replicas again.

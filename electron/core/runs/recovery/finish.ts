@@ -1,3 +1,4 @@
+import { isAway } from '../../../../shared/verdict/stale-membership.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
@@ -8,7 +9,8 @@ import type { Labs } from '../../labs/labs.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import { deriveLabSubnets } from '../../../engines/subnets.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
-import { guardNodeReturn } from '../guard-nodes.ts';
+import { refuseStaleMembership } from '../guard-membership.ts';
+import { formatForceCommand, guardNodeReturn } from '../guard-nodes.ts';
 import { resolveImageTags, planInspectTimeoutMs, listNetworkRoles } from '../read-lab.ts';
 import { getLabImages, findImageInUse, withBaseOfExistingNodes } from '../node-images.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -54,6 +56,11 @@ export async function planFinishSteps(
   const request = readLabRequest(lab, resources);
   const recipe = getLabRecipe(recipes, request, resources);
   const view = hasRunningNode(resources) ? await waitForNodesToRespond(labs, lab, recipe) : null;
+  // The plan of a deploy also starts the stopped servers of running nodes.
+  const nodesWithAbsentServer = (view?.databases ?? []).flatMap(({ replicas }) =>
+    replicas.filter(isAway).map(({ node }) => node),
+  );
+  await refuseStaleMembership(deps, lab, resources, nodesWithAbsentServer, formatForceCommand(lab, 'restart'));
   const networkRoles = listNetworkRoles(recipe, request);
   // If the subnets cannot be derived from the lab's resources, choose new ones.
   const subnets =

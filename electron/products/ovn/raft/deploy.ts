@@ -18,6 +18,7 @@ import { exampleNetworkSteps } from '../workloads/example.ts';
 import { planHealthAndPacketSteps } from '../packet.ts';
 import { buildDemoSwitchArgs, buildWaitForPortCommand } from '../workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
+import { buildEditRemotesCommand } from './edit-remotes.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   buildClientPortCommands,
@@ -185,11 +186,28 @@ function buildChassisChain(
 ): readonly NodeCommand[] {
   const { request } = lab;
   const settings = readOvnRaftSettings(request);
+  const { node } = labNode;
+  const setUpCommand = buildRaftChassisCommand(labNode, serverNodes, settings);
+  const hasRunBefore = lab.resources.nodes.some((one) => one.node === node && one.state !== 'created');
+  // The user may have changed the settings of a chassis that is set up, so it only learns of the servers that it lacks.
+  const completingCommands = [
+    {
+      node,
+      words: [
+        'sh',
+        '-c',
+        `ovs-vsctl get open_vswitch . external_ids:ovn-remote >/dev/null 2>&1 || "$@"`,
+        'sh',
+        ...setUpCommand.words,
+      ],
+    },
+    buildEditRemotesCommand(node, { servers: serverNodes, added: serverNodes, transport: settings.transport }),
+  ];
   return [
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
     nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-    buildRaftChassisCommand(labNode, serverNodes, settings),
+    ...(hasRunBefore ? completingCommands : [setUpCommand]),
     buildEnableCommand(
       lab,
       labNode.node,

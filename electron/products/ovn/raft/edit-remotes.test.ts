@@ -32,6 +32,13 @@ describe.skipIf(process.platform !== 'linux')('a list of remotes', () => {
     expect(edit(before, { servers: [first, second], removed: [third] })).toBe(after);
   });
 
+  it('gets all servers that it lacks', () => {
+    const servers = [first, second, third];
+    expect(edit('tcp:10.0.0.12:6642', { servers, added: servers })).toBe(
+      'tcp:10.0.0.12:6642,tcp:10.0.0.11:6642,tcp:10.0.0.13:6642',
+    );
+  });
+
   it('loses the id of the old cluster in a recovery', () => {
     const list = 'tcp:10.0.0.11:6642,tcp:node-2:6642,tcp:10.0.0.13:6642,cid:0f3a-11';
     expect(edit(list, { servers: [second], removed: [first, third], isNewCluster: true })).toBe('tcp:node-2:6642');

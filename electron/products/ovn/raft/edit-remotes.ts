@@ -15,7 +15,7 @@ import {
 export interface ServerChange {
   /** The nodes with servers after the change. */
   readonly servers: readonly RaftServerNode[];
-  /** Those of them that are new. */
+  /** Those of them that a list may not have yet. */
   readonly added?: readonly RaftServerNode[];
   readonly removed?: readonly RaftServerNode[];
   readonly transport: OvsdbTransport;
@@ -48,13 +48,13 @@ export function listRemoteEdits(database: RaftOvnDatabase, change: ServerChange)
   const byAddress = (server: RaftServerNode) => formatClientAddress(database, server, transport);
   const byName = (server: RaftServerNode) => byAddress(server).replace(/:.*:/, `:${server.node}:`);
   const forms = [byAddress, byName];
-  const others = servers.filter((server) => !added.includes(server));
-  const additions = (others.length === 0 ? [] : added).flatMap((server) =>
-    forms.map(
+  const additions = added.flatMap((server) => {
+    const others = servers.filter((other) => other !== server);
+    return (others.length === 0 ? [] : forms).map(
       (form) =>
         `/(${byAddress(server)}|${byName(server)})\\b/!s/(${others.map(form).join('|')})\\b(, *(tcp|ssl):[-.:[:alnum:]]+)*/&,${form(server)}/`,
-    ),
-  );
+    );
+  });
   const allServers = servers.map(byAddress).join(',');
   const hosts = removed.flatMap(({ node, addressByRole }) => [node, addressByRole.mgmt]).join('|');
   const removedEntry = `(tcp|ssl):(${hosts}):[0-9]+`;
