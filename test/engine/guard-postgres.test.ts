@@ -27,7 +27,7 @@ it('does not rewind an old primary that got a write of the user during a drill',
   const { exitCode, stderr } = await ended;
   expect([exitCode, stderr]).toEqual([
     2,
-    expect.stringMatching(/Data would be lost[^]*rejoin node-1 --set force=true/),
+    expect.stringMatching(/Data would be lost[^]*rejoin node-1 --set how=auto --set force=true/),
   ]);
   expect(await sql('node-1', 'TABLE mine')).toBe('1');
 });
