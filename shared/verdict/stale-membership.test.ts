@@ -117,3 +117,19 @@ it.for([
   const monitors = withReplicaOverrides(sentinel, { 'node-1': stopped, 'node-2': { term }, 'node-3': stopped });
   expect(listStaleServers({ databases: [valkey, monitors] }).map((server) => server.node)).toEqual(expected);
 });
+
+it.for([
+  ['disagree in one term', 4, ['node-1', 'node-2', 'node-3']],
+  ['know of a later failover', 5, []],
+] as const)('compares stopped monitors that %s', ([, term, expected]) => {
+  const [valkey, sentinel] = valkeyWithSentinel(['dead', 'dead', 'dead'], 1);
+  const naming = (node: string, ownTerm: number) => ({
+    stored: { clusterId: null, servers: [], primary: { node, term: ownTerm } },
+  });
+  const monitors = withReplicaOverrides(sentinel, {
+    'node-1': naming('node-1', 4),
+    'node-2': naming('node-2', term),
+    'node-3': naming('node-1', 4),
+  });
+  expect(listStaleServers({ databases: [valkey, monitors] }).map((server) => server.node)).toEqual(expected);
+});

@@ -26,7 +26,7 @@ export interface StaleServer {
   readonly isLeftBehind: boolean;
   /** Set if its files cannot be read, so that it is only known that the running cluster does not list it. */
   readonly isAssumed: boolean;
-  /** Set if the server is a monitor: the node that it still takes for the primary, in place of the one that runs. */
+  /** Set if the server is a monitor: the node that it takes for the primary, unlike the other cluster. */
   readonly formerPrimary?: string;
 }
 
@@ -101,6 +101,8 @@ export function describeStaleServers(servers: readonly [StaleServer, ...StaleSer
   const [{ node, ownQuorum, otherQuorum, isOtherRunning, isAssumed, formerPrimary, database }] = servers;
   const names = formatList(servers.map((server) => server.database.short));
   const others = formatList(otherQuorum);
+  if (formerPrimary !== undefined && !isOtherRunning)
+    return `${node} would start with ${formerPrimary} as the primary of ${names}, unlike ${others}. ${database.promotedBy} would discard the writes of one primary`;
   if (formerPrimary !== undefined)
     return `${database.promotedBy} on ${node} still takes ${formerPrimary} for the primary of ${names}, since it has not promoted ${others}. Once it is back, it can discard the writes of ${others}`;
   const otherCluster = isOtherRunning ? `the cluster that runs on ${others}` : `the cluster of ${others}`;
@@ -124,30 +126,28 @@ function listStaleVoters(database: DatabaseView): readonly StaleServer[] {
 
 /**
  * Lists the monitors that would undo a promotion by hand. A monitor only accepts a new primary from one with a later
- * term, and a promotion by hand raises no term.
+ * term, and a promotion by hand raises no term. While no primary runs, only their disagreement shows such a promotion.
  */
 function listStaleMonitors(database: DatabaseView, databases: readonly DatabaseView[]): readonly StaleServer[] {
   const monitors = findMonitorGroup(database, databases);
   if (monitors === undefined || !isMonitorMinority(monitors)) return [];
   const { leaders } = getTally(database);
-  if (leaders.length === 0) return [];
   const choices = monitors.replicas.flatMap(({ node, answers, stored }) =>
     !answers && typeof stored === 'object' && stored.primary !== undefined
       ? [{ monitor: node, ...stored.primary }]
       : [],
   );
   const terms = [...choices, ...monitors.replicas.filter(({ answers }) => answers)].map(({ term }) => term ?? 0);
-  const stale = choices.filter(({ node, term }) => !leaders.includes(node ?? '') && term === Math.max(...terms));
-  return stale.map(({ monitor, node }) => ({
-    database,
-    node: monitor,
-    ownQuorum: stale.map((one) => one.monitor),
-    otherQuorum: leaders,
-    isOtherRunning: true,
-    isLeftBehind: true,
-    isAssumed: false,
-    formerPrimary: node ?? 'another server',
-  }));
+  const latest = choices.filter(({ term }) => term === Math.max(...terms));
+  const isOtherRunning = leaders.length > 0;
+  return latest.flatMap(({ monitor, node }) => {
+    const listMonitors = (agrees: boolean) =>
+      latest.filter((one) => (one.node === node) === agrees).map((one) => one.monitor);
+    const otherQuorum = isOtherRunning ? leaders : listMonitors(false);
+    if (otherQuorum.length === 0 || leaders.includes(node ?? '')) return [];
+    const finding = { database, node: monitor, ownQuorum: listMonitors(true), otherQuorum, isOtherRunning };
+    return [{ ...finding, isLeftBehind: isOtherRunning, isAssumed: false, formerPrimary: node ?? 'another server' }];
+  });
 }
 
 /** Lists the replicas whose member list is known, or has to be assumed. */

@@ -111,6 +111,20 @@ describe('the stopped Sentinels of valkey', () => {
         exitCode: 2,
         stderr: expect.stringContaining(`still takes ${primary} for the primary`),
       });
+
+    for (const change of [
+      'CONFIG REWRITE',
+      '-p 26379 SENTINEL REMOVE lab',
+      '-p 26379 SENTINEL MONITOR lab "$address" 6379 1',
+    ]) {
+      await lab.on(replica, `valkey-cli -e ${change}`);
+      await lab.do('stop');
+      expect(await quorate('start', lab.name), change).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining('would discard the writes of one primary'),
+      });
+      await lab.do('start', replica, '--force');
+    }
   });
 });
 
@@ -124,6 +138,7 @@ describe('an etcd whose configuration still has force-new-cluster', () => {
     const refusal = { exitCode: 2, stderr: expect.stringContaining('On its own, it would form a second cluster') };
     expect(await quorate('do', lab.name, 'start-services', 'node-1')).toMatchObject(refusal);
     await lab.do('kill', 'node-1');
+    await lab.refuses('node-1 is in another cluster', 'member replace', 'node-1');
     expect(await quorate('start', lab.name, 'node-1')).toMatchObject(refusal);
     expect(JSON.parse((await quorate('inspect', lab.name, '--json')).stdout).repairs).toEqual([]);
   });

@@ -54,7 +54,9 @@ describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
 
   it('can read the members of a stopped server, although its image lacks the programs for that', () => {
     const scripts = filesOf(recipe).file.databases.flatMap(({ stored }) => stored?.status ?? []);
-    expect(scripts).toEqual([expect.stringMatching(recipe === 'patroni' ? /"\$new\/bbolt\.pl"/ : /^awk /)]);
+    expect(scripts).toEqual([
+      expect.stringMatching(recipe === 'patroni' ? /"\$new\/bbolt\.pl"/ : /"\$new\/stored-primary"/),
+    ]);
   });
 
   it('keeps the privileges that it was deployed with', () => {

@@ -33,7 +33,7 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
   const faultsAfter = edit(faultsBefore);
   const hasTimedFault = faultsAfter.some(isTimed);
   if (faultsBefore.length === 0 && !hasTimedFault) return false;
-  await refuseStaleMembership(deps, lab, resources, listNodesOfEndedCuts(faultsBefore, faultsAfter), howToForce);
+  await refuseStaleMembership(deps, lab, resources, listNodesOfEndedCuts(faultsBefore, faultsAfter));
   const comparer = await findReplicaComparer(deps, lab, resources);
   // Only a recipe whose failover manager can promote a stale replica has `findTakeoverLoss`.
   if (comparer?.findTakeoverLoss === undefined) return false;

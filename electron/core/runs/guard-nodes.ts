@@ -40,7 +40,7 @@ export async function guardNodeReturn(
   const returningNames = returningNodes.map(({ node }) => node);
   const howToForce = formatForceCommand(lab, action, nodeNames, zone);
   await refuseSecondCluster(deps, lab, returningNames, howToForce);
-  await refuseStaleMembership(deps, lab, resources, returningNames, howToForce);
+  await refuseStaleMembership(deps, lab, resources, returningNames);
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
   // Risk 1: a failover manager, such as Patroni, promotes the returning node before it has caught up.
@@ -110,12 +110,7 @@ export async function guardStop(
 }
 
 /** Formats the command that performs the action despite the guard, for the fix of a refusal. */
-export function formatForceCommand(
-  lab: string,
-  action: NodeAction,
-  nodeNames: readonly string[] = [],
-  zone?: string,
-): string {
+function formatForceCommand(lab: string, action: NodeAction, nodeNames: readonly string[] = [], zone?: string): string {
   const target = zone ?? (nodeNames.length === 1 ? nodeNames : []);
   return `\`${['quorate', action, lab, target, '--force'].flat().join(' ')}\` in a shell`;
 }

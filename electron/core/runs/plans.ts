@@ -5,9 +5,8 @@ import { memberActions, pickRequestedZone } from '../../../shared/model/member-a
 import type { FollowUp, LabRequest, NextAction } from '../../../shared/model/request.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
-import { refuseStaleMembership } from './guard-membership.ts';
-import { formatForceCommand } from './guard-nodes.ts';
-import { forceParameter } from '../recipes/losses.ts';
+import { refuseErasingOtherCluster, refuseStaleMembership } from './guard-membership.ts';
+import { forceParameter, getRemovalConsent } from '../recipes/losses.ts';
 import { buildDestroySteps } from './destroy-steps.ts';
 import { preserveAppliedActions } from './recovery/applied-actions.ts';
 import { planFinishSteps, recreateMissingNodes } from './recovery/finish.ts';
@@ -181,6 +180,7 @@ export class RunPlanner {
   async #planRemovalSteps(lab: string, removalRequest: RemovalRequest): Promise<readonly Step[]> {
     const { recipe, ...labState } = await readLab(this.deps, lab);
     const removal = { ...labState, ...removalRequest };
+    await refuseErasingOtherCluster(this.deps, lab, labState.resources, removal.node, getRemovalConsent(removal));
     const steps = checkRemovalAgainstCuts(labState.view, recipe.planRemoveMember(removal), removalRequest);
     // The guard comes first if the node's replica belongs to another cluster, since this cluster lacks its writes.
     return [...foreignVoterGuardSteps(removal), ...steps];
@@ -317,13 +317,7 @@ export class RunPlanner {
     const { title, action, node, settings } = await this.resolveAction(lab, input);
     const labState = await this.readActionContext(lab);
     if (action.info.repairs === 'server' && node !== null && settings[forceParameter.key] !== true)
-      await refuseStaleMembership(
-        this.deps,
-        lab,
-        labState.resources,
-        [node],
-        formatForceCommand(lab, 'restart', [node]),
-      );
+      await refuseStaleMembership(this.deps, lab, labState.resources, [node]);
     // If the action makes a node rejoin in a certain role, the title names that role.
     const rejoinRole =
       labState.view === null || node === null

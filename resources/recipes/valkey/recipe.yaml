@@ -85,11 +85,7 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: exec valkey-status sentinel
-    stored:
-      files: [/etc/valkey/sentinel.conf]
-      status: |
-        awk '$1 == "sentinel" && $3 == "lab" { value[$2] = $4 }
-          END { printf "{\"role\":\"stopped\",\"leader\":\"%s\",\"term\":%d}\n", value["monitor"], value["config-epoch"] }' "$file/etc/valkey/sentinel.conf"
+    stored: { files: [/etc/valkey/sentinel.conf, /etc/valkey/valkey.conf], status: stored-primary "$file" }
 
 prepare:
   - title: Configure Valkey and Sentinel

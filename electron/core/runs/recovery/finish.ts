@@ -10,7 +10,7 @@ import { readLabRequest } from '../../labs/read-lab-request.ts';
 import { deriveLabSubnets } from '../../../engines/subnets.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { refuseStaleMembership } from '../guard-membership.ts';
-import { formatForceCommand, guardNodeReturn } from '../guard-nodes.ts';
+import { guardNodeReturn } from '../guard-nodes.ts';
 import { resolveImageTags, planInspectTimeoutMs, listNetworkRoles } from '../read-lab.ts';
 import { getLabImages, findImageInUse, withBaseOfExistingNodes } from '../node-images.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -60,7 +60,7 @@ export async function planFinishSteps(
   const nodesWithAbsentServer = (view?.databases ?? []).flatMap(({ replicas }) =>
     replicas.filter(isAway).map(({ node }) => node),
   );
-  await refuseStaleMembership(deps, lab, resources, nodesWithAbsentServer, formatForceCommand(lab, 'restart'));
+  await refuseStaleMembership(deps, lab, resources, nodesWithAbsentServer);
   const networkRoles = listNetworkRoles(recipe, request);
   // If the subnets cannot be derived from the lab's resources, choose new ones.
   const subnets =
