@@ -144,7 +144,7 @@ export const resultWords = {
         failed: 'failed',
         hung: 'hung',
         'not-ready': 'never got ready',
-        'ended-early': 'exited before the first fault',
+        'ended-early': 'exited before a fault',
         interrupted: 'has no verdict',
       } satisfies Record<ApplicationOutcome, string>,
       passedPartly: (name: string, missedCount: number) =>

@@ -8,7 +8,7 @@ export function describeChangedTimers({ timers = [] }: WithChangedTimers): reado
   return [...new Set(timers.map(describeRemedy))].map((remedy) => {
     const group = timers.filter((timer) => describeRemedy(timer) === remedy);
     const advice = remedy === null ? '' : ` For the ${plural(group.length, 'default', 'defaults')}, ${remedy}.`;
-    return `The timer ${formatList(group.map(describeValue))}.${advice}`;
+    return `${group.map((timer) => `The timer ${describeValue(timer)}.`).join(' ')}${advice}`;
   });
 }
 

@@ -133,7 +133,11 @@ describe('an etcd whose configuration still has force-new-cluster', () => {
 
   it('is not started beside the others', async () => {
     expect((await quorate('deploy', 'etcd', '--name', lab.name)).exitCode).toBe(0);
-    await lab.on('node-1', "systemctl stop etcd && echo 'force-new-cluster: true' >>/etc/etcd.yaml");
+    await lab.on('node-1', "echo 'force-new-cluster: true' >>/etc/etcd.yaml");
+    await waitForInspectedView(lab.name, ({ warnings }) =>
+      warnings.some(({ fix }) => fix?.includes('Delete that line')),
+    );
+    await lab.on('node-1', 'systemctl stop etcd');
     await lab.write('node-2', 'kept');
     const refusal = { exitCode: 2, stderr: expect.stringContaining('On its own, it would form a second cluster') };
     expect(await quorate('do', lab.name, 'start-services', 'node-1')).toMatchObject(refusal);

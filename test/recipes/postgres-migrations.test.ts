@@ -298,6 +298,11 @@ describe.skipIf(!canRun)('migrations', () => {
     ['stands before the section', { '1.sql': a + dbmate(b) }],
     ['Liquibase may skip what follows', { '1.sql': formatted(`--preconditions onFail:MARK_RAN\n${a}`) }],
     ['does not reach the migrations', { 'V1__a.sql': a, 'beforeEachMigrate.sql': 'SET ROLE owner;\n' }],
+    ['does not know this comment', { '1_a.sql': `-- +goose Up\n${a}-- +goose Dwon\n${never}` }],
+    ['does not know this comment', { '1_a.sql': `-- +goose Up\n${a}-- goose Down\n${never}` }],
+    ['does not know this comment', { '1_a.sql': `-- migrate:up\n${a}-- migrate: down\n${never}` }],
+    ['does not know this comment', { '1_a.sql': `-- +migrate Up\n${a}-- +migrate Donw\n${never}` }],
+    ['this file has none', { '1_a.sql': `-- +goose Up\n${a}`, '2_b.sql': b }],
   ])('report as a loss: %s', ([cause, files]) => {
     expect(read(files).linesOf('problem')).toEqual([expect.stringContaining(cause)]);
   });

@@ -1,10 +1,17 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import { hasElections } from '../../../shared/model/replication.ts';
 import { toReference, type Warning } from '../../../shared/model/warning.ts';
 import { omitKeys } from '../../../shared/omit-keys.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { advise, isNodeRemoval, quoteRemedy, type Advice } from '../../../shared/verdict/remedy.ts';
+import {
+  actionRemedy,
+  advise,
+  mentionsRemedy,
+  isNodeRemoval,
+  quoteRemedy,
+  type Advice,
+} from '../../../shared/verdict/remedy.ts';
 import {
   canFormSecondCluster,
   describeStaleServers,
@@ -34,15 +41,15 @@ export function withStaleMembershipWarnings(view: LabView, actions: readonly Act
         message: `${describeStaleServers([first, ...others])}.`,
         node: name,
         ...(ownServers.length === 1 && first.formerPrimary === undefined ? { database: first.database.id } : {}),
-        ...chooseAdvice(view, first, ownServers),
+        ...chooseAdvice(view, first, ownServers, actions),
       },
     ];
   });
   const warnings = view.warnings.map((warning): Warning => {
     const cause = added.find(({ node, database }) => node === warning.node && isAbout(warning, database));
-    const startsStaleServer = (warning.remedies ?? []).some(
-      (remedy) => listStaleServersStartedBy(staleServers, remedy, actions).length > 0,
-    );
+    const startsStaleServer =
+      (warning.remedies ?? []).some((remedy) => listStaleServersStartedBy(staleServers, remedy, actions).length > 0) ||
+      staleServers.some(({ node }) => mentionsRemedy(warning.fix ?? '', view.name, { do: 'start', nodes: [node] }));
     const isSymptom = isServerDownWarning(warning) || warning.code.startsWith('daemon/');
     // A node that the running cluster does not list looks removed, but may have the only copy of the older cluster.
     const erasesOwnCluster = (warning.remedies ?? []).some(
@@ -65,7 +72,12 @@ const isAbout = ({ database }: Warning, databaseId: string | undefined): boolean
  * Only advises the node's removal if the running cluster is known to continue the one that the node was in. The member
  * lists alone cannot tell a recovered cluster from one that was bootstrapped empty.
  */
-function chooseAdvice(view: LabView, server: StaleServer, ownServers: readonly StaleServer[]): Advice {
+function chooseAdvice(
+  view: LabView,
+  server: StaleServer,
+  ownServers: readonly StaleServer[],
+  actions: readonly ActionInfo[],
+): Advice {
   const { node, otherQuorum, isOtherRunning, isLeftBehind } = server;
   const others = formatList(otherQuorum);
   const removal = { do: 'remove-member', node, force: true } as const;
@@ -75,11 +87,22 @@ function chooseAdvice(view: LabView, server: StaleServer, ownServers: readonly S
   const isStillListed = view.members.some((member) => (member.node ?? member.name) === node);
   if (isOtherRunning && isLeftBehind && isStaleInAll && isStillListed)
     return advise(view.name, 'Do not start it. The cluster has gone on without its vote, so remove it', removal);
+  const replacement = { do: 'replace-member', node } as const;
   if (!canFormSecondCluster(server))
-    return { fix: `A start does not make it a member. It has to join the cluster of ${others} anew.` };
+    return {
+      fix: `A start does not make it a member. Let it join the cluster of ${others} anew, or replace it: ${quoteRemedy(view.name, replacement)}`,
+    };
   const doubt = 'It is not known which cluster has the data to keep.';
   if (!isOtherRunning)
-    return { fix: `${doubt} Start only the nodes of that one, with \`--force\`, and let the others join anew.` };
-  const removalHint = isLeftBehind ? `, or remove it: ${quoteRemedy(view.name, removal)}` : '.';
-  return { fix: `${doubt} To keep the running cluster, let ${node} join it anew${removalHint}` };
+    return { fix: `${doubt} Start only the nodes of that one, with \`--force\`, and then replace the others.` };
+  // A replacement needs a quorum, which monitors only get back by a recovery.
+  const canRecover = server.formerPrimary !== undefined && actions.some(({ id }) => id === recoverQuorumId);
+  const step = canRecover
+    ? `recover the quorum: ${quoteRemedy(view.name, actionRemedy(recoverQuorumId, otherQuorum[0]))}`
+    : `let ${node} join it anew, or replace it: ${quoteRemedy(view.name, { ...replacement, force: true })}`;
+  return {
+    fix: isLeftBehind
+      ? `${doubt} To keep the running one, ${step}`
+      : `${doubt} Compare them before you replace a node.`,
+  };
 }

@@ -5,6 +5,9 @@ import type { ExecOptions, ExecResult } from '../node-access.ts';
 import type { DockerApi } from './api.ts';
 import { startSidecar } from './sidecars/run.ts';
 
+/** The purpose in the label of the containers of {@link execInImage}. */
+export const execPurpose = 'exec';
+
 /** The exit code of `timeout` when its time is up. */
 const timeoutExitCode = 124;
 
@@ -26,8 +29,8 @@ export async function execInImage(
   const name = Name.replace(/^\//, '');
   const { attached } = await startSidecar(api, engineKind, {
     node: { id, name, lab: Config.Labels[labelKeys.lab] ?? '', node: Config.Labels[labelKeys.node] ?? '' },
-    name: `${name}-exec-${randomUUID().slice(0, 6)}`,
-    purpose: 'exec',
+    name: `${name}-${execPurpose}-${randomUUID().slice(0, 6)}`,
+    purpose: execPurpose,
     image: Image,
     command: ['timeout', '-k', '1', String(timeoutMs / 1000), ...command],
     needs: [],

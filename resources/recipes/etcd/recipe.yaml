@@ -235,7 +235,8 @@ timers:
     perNode: true
     read: grep -ho '"election-timeout":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
     setting: electionTimeout
-    restore: sed -i /^election-timeout:/d /etc/etcd.yaml && systemctl restart etcd
+    # etcd does not start with an election timeout of less than five heartbeats.
+    restore: sed -i -e /^election-timeout:/d -e /^heartbeat-interval:/d /etc/etcd.yaml && systemctl restart etcd
   heartbeat-interval:
     default: 100ms
     perNode: true
@@ -293,6 +294,8 @@ causes:
   - pattern: [alarm NOSPACE, database space exceeded]
     sentence: The database has reached its quota, and keeps every old revision until it is compacted.
     repair: free-space
+  - pattern: still has force-new-cluster
+    sentence: Delete that line from /etc/etcd.yaml. etcd needs no restart for that.
   - pattern: larger than the quota of this member
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only

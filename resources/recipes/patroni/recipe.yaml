@@ -536,7 +536,8 @@ timers:
     default: 1s
     perNode: true
     read: grep -ho '"election-timeout":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
-    restore: sed -i /^election-timeout:/d /etc/etcd.yaml && systemctl restart etcd
+    # etcd does not start with an election timeout of less than five heartbeats.
+    restore: sed -i -e /^election-timeout:/d -e /^heartbeat-interval:/d /etc/etcd.yaml && systemctl restart etcd
   heartbeat-interval of etcd:
     default: 100ms
     perNode: true
@@ -675,6 +676,8 @@ causes:
     sentence: /etc/patroni/config.yml has a mistake. Correct it, and Patroni starts again.
   - pattern: alarm*CORRUPT
     sentence: The data of a member of etcd differs from that of the others. Find it with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
+  - pattern: still has force-new-cluster
+    sentence: Delete that line from /etc/etcd.yaml. etcd needs no restart for that.
   - pattern: larger than the quota of this member
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only

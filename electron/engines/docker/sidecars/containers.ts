@@ -15,6 +15,7 @@ export interface ListedSidecar {
   /** Short name of its node. */
   readonly node: string;
   readonly labels: Readonly<Record<string, string>>;
+  readonly hasStarted: boolean;
 }
 
 /** A sidecar specification with its container name and network mode. */
@@ -38,12 +39,13 @@ export async function listSidecars(api: DockerApi, lab?: string): Promise<readon
   const containers = await api.withClient({ purpose: 'list sidecars' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
-  return containers.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
+  return containers.map(({ Id: id, Names: [name = ''], Labels: labels, State: state }) => ({
     id,
     name: name.replace(/^\//, ''),
     lab: labels[labelKeys.sidecarLab] ?? '',
     node: labels[labelKeys.node] ?? '',
     labels,
+    hasStarted: state !== 'created',
   }));
 }
 

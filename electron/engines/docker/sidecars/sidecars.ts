@@ -5,6 +5,7 @@ import { clientPurpose, labelKeys } from '../../labels.ts';
 import type { EngineSidecars } from '../../links.ts';
 import type { DockerApi } from '../api.ts';
 import { removeHelperContainer } from '../attached-container.ts';
+import { execPurpose } from '../exec-in-image.ts';
 import { inspectNodeOrClient } from '../list.ts';
 import { listSidecars } from './containers.ts';
 import { startSidecar } from './run.ts';
@@ -34,7 +35,11 @@ export const createDockerSidecars = (api: DockerApi, engineKind: 'docker' | 'pod
     sidecarProcess.onEnd(() => signal.removeEventListener('abort', onAbort));
     return sidecarProcess;
   },
-  list: async (lab) => (await listSidecars(api, lab)).map(({ name }) => name),
+  // Another process can start a command's container while the lab is destroyed. It removes itself within seconds.
+  list: async (lab) =>
+    (await listSidecars(api, lab))
+      .filter(({ labels, hasStarted }) => !(hasStarted && labels[labelKeys.sidecar] === execPurpose))
+      .map(({ name }) => name),
   remove: async (name) => {
     // Podman refuses to remove a client node while other containers share its network.
     if (engineKind === 'podman') await removeSidecarsOfClient(api, name);

@@ -22,12 +22,16 @@ sub rewrite {
   my $state  = { input => $input, traits => $traits, is_applied => !has_up_marker($in, $marker), delimiter => ';' };
   my ($has_changed, $has_begun);
   $input->{in_transaction} = 1;
+  add_problem({ %$state, line => 1 }, "$input->{tool} needs a comment that begins the way up, and this file has none", 'Add that comment.')
+    if $traits->{needs_marker} && $state->{is_applied};
   while (my $line = <$in>) {
     my $text = content($line);
     $state->{line}++;
     ($state->{is_applied}, $has_begun) = (is_up($1), 1) if $text =~ $marker;
     # Directives for the whole file can stand before its first section.
     if ($state->{is_applied} || !$has_begun) {
+      add_problem($state, "$input->{tool} does not know this comment, so what follows may be a way down", 'Correct its spelling.')
+        if $traits->{mistyped} && $text =~ $traits->{mistyped} && $text !~ $marker;
       follow_directives($state, $text) if $text =~ /\A--/;
       $input->{in_transaction} = 0     if $text =~ $without_transaction;
       add_problem($state, "this statement stands before the section that $input->{tool} applies", 'Move it into that section.')

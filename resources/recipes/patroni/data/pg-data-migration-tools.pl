@@ -10,6 +10,8 @@ sub extension { $sql }
 my $dollar_placeholder = qr/\$\{([^{}\s]+)\}/;
 
 # - `marker`: the comment that begins a section of a file. It captures the direction.
+# - `mistyped`: a comment that is meant for the tool, but is neither its marker nor one of its directives.
+# - `needs_marker`: it refuses a migration without the marker of the way up.
 # - `header`: a comment that shows the tool, if it has no marker.
 # - `by_text`: it sorts names as text, and not by their leading number.
 # - `unique`: it refuses two migrations with one leading number.
@@ -17,9 +19,12 @@ my $dollar_placeholder = qr/\$\{([^{}\s]+)\}/;
 # - `resets_session`: a `SET search_path` of one migration does not reach the next one.
 # - `uses_psql`: it hands each file to psql as it is, without a transaction.
 my %tools = (
-  goose              => { marker => qr/\A--\s*\+goose\s+(up|down)\b/i, unique => 1 },
-  'sql-migrate'      => { marker => qr/\A--\s*\+migrate\s+(up|down)\b/i },
-  dbmate             => { marker => qr/\A--\s*migrate:(up|down)\b/, by_text => 1, unique => 1 },
+  goose              => { marker => qr/\A--\s*\+goose\s+(up|down)\b/i, unique => 1, needs_marker => 1,
+                          mistyped => qr/\A--\W*(?:\+\s*goose\b(?!\s+(?:Statement(?:Begin|End)|NO TRANSACTION|ENVSUB)\b)|goose\W+(?:up|down)\W*\z)/i },
+  'sql-migrate'      => { marker => qr/\A--\s*\+migrate\s+(up|down)\b/i, needs_marker => 1,
+                          mistyped => qr/\A--\W*(?:\+\s*migrate\b(?!\s+Statement(?:Begin|End)\b)|migrate\W+(?:up|down)\W*\z)/i },
+  dbmate             => { marker => qr/\A--\s*migrate:(up|down)\b/, by_text => 1, unique => 1, needs_marker => 1,
+                          mistyped => qr/\A--\W*migrate(?:\s*:\s*\w+|\W+(?:up|down))(?:\s+transaction:\w+)?\W*\z/i },
   'node-pg-migrate'  => { marker => qr/\A--[\s-]*(up|down)\s+migration[\s-]*\z/i },
   Play               => { marker => qr/\A(?:--|#)[\s-]*!(Up|Down)s\s*\z/, unique => 1 },
   MyBatis            => { marker => qr{\A--\s*//\s*\@(UNDO)\b}, by_text => 1, placeholder => $dollar_placeholder },
