@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { waitForInspectedView } from '../endurance/place-suite.ts';
 import { getLeaderNodeName, setUpFolderLab } from './folder-lab.ts';
 import { quorate } from './quorate.ts';
@@ -145,5 +146,22 @@ describe('an etcd whose configuration still has force-new-cluster', () => {
     await lab.refuses('node-1 is in another cluster', 'member replace', 'node-1');
     expect(await quorate('start', lab.name, 'node-1')).toMatchObject(refusal);
     expect(JSON.parse((await quorate('inspect', lab.name, '--json')).stdout).repairs).toEqual([]);
+  });
+});
+
+describe.each(['microovn', 'incus'])('a stopped voter of %s whose vote has gone to another member', (recipe) => {
+  const lab = setUpFolderLab(recipe, 'demoted');
+
+  it('is started as usual', async () => {
+    expect((await quorate('deploy', recipe, '--name', lab.name, '--nodes', '4')).exitCode).toBe(0);
+    await lab.do('kill', 'node-2');
+    await waitForInspectedView(
+      lab.name,
+      ({ databases: [own] }) => own !== undefined && getQuorum(own).members.includes('node-4'),
+    );
+    const { repairs } = JSON.parse((await quorate('inspect', lab.name, '--json')).stdout);
+    expect(repairs).toMatchObject([{ command: `quorate start ${lab.name} node-2` }]);
+    await lab.do('repair');
+    await lab.do('destroy', '--yes');
   });
 });

@@ -18,7 +18,7 @@ import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
-import { getDatabaseFile, microovnCommonFolder } from './commands.ts';
+import { clusterDatabase, getDatabaseFile, microovnCommonFolder } from './commands.ts';
 import { planMicroovnDeploy, readMicroovnSettings } from './deploy.ts';
 import { planMicroovnAddMember, planMicroovnRemoveMember } from './resize.ts';
 import { ovsdbRaft } from '../traits.ts';
@@ -245,7 +245,11 @@ export const microovn = defineRecipe({
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
   buildIdleWaitCommand: waitForExitCommand('microovn', 90),
   actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
-  readStoredMembership: createOvsdbMembershipReader(getDatabaseFile),
+  // The leader kicks an offline voter out of MicroOVN's own database, and that member returns as a stand-by or spare.
+  readStoredMembership: async (operator, request) =>
+    request.databaseId === clusterDatabase.id
+      ? 'none'
+      : createOvsdbMembershipReader(getDatabaseFile)(operator, request),
   disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
   files: microovnFiles,
   troubles: withSolutions(microovnTroubles, microovnSolutions, chassisFollowsScript),
