@@ -18,7 +18,7 @@ import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
-import { clusterDatabase, getDatabaseFile, microovnCommonFolder } from './commands.ts';
+import { getDatabaseFile, microovnCommonFolder } from './commands.ts';
 import { planMicroovnDeploy, readMicroovnSettings } from './deploy.ts';
 import { planMicroovnAddMember, planMicroovnRemoveMember } from './resize.ts';
 import { ovsdbRaft } from '../traits.ts';
