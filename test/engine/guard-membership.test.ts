@@ -114,7 +114,8 @@ describe('the stopped Sentinels of valkey', () => {
       });
 
     for (const change of [
-      'CONFIG REWRITE',
+      'PING',
+      'REPLICAOF NO ONE && valkey-cli -e CONFIG REWRITE',
       '-p 26379 SENTINEL REMOVE lab',
       '-p 26379 SENTINEL MONITOR lab "$address" 6379 1',
     ]) {

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { canFormSecondCluster, listStaleServers } from '../../../shared/verdict/stale-membership.ts';
   import type { LabView } from '../../../shared/model/lab.ts';
   import { isChangedByOtherProcess } from '../../../shared/verdict/other-process.ts';
   import { isClusterUnformed } from '../../lib/members.ts';
@@ -50,7 +51,12 @@
    * Whether the panel's head offers to finish the deploy. If a follow-up was interrupted, the user must choose where to
    * continue (`needsUserChoice`), which the list of follow-ups offers instead.
    */
-  const offersFinish = $derived(view.state === 'incomplete' && canChangeLab && !origin.needsUserChoice);
+  const offersFinish = $derived(
+    view.state === 'incomplete' &&
+      canChangeLab &&
+      !origin.needsUserChoice &&
+      !listStaleServers(view).some(canFormSecondCluster),
+  );
   /** Shown if the product lists no members. A card's `condition` says what happened to its node, e.g. `killed`. */
   const nodeRows = $derived(
     [...lab.cards.values()].map(({ name, address, condition }) => ({

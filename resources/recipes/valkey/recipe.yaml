@@ -85,7 +85,9 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: exec valkey-status sentinel
-    stored: { files: [/etc/valkey/sentinel.conf, /etc/valkey/valkey.conf], status: stored-primary "$file" }
+    stored:
+      files: [/etc/valkey/sentinel.conf, /etc/valkey/valkey.conf, /var/log/services/valkey/current]
+      status: stored-primary "$file"
 
 prepare:
   - title: Configure Valkey and Sentinel
