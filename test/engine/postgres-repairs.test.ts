@@ -63,9 +63,9 @@ it('advises a copy for a standby whose write-ahead log is gone, and refuses pg_r
 
 it('keeps the old data if a server does not start with the copy', async () => {
   // The copy gets this limit, which is too high, and the primary only reads it at its next start.
-  await lab.sql('node-2', 'ALTER SYSTEM SET max_connections = 262143');
+  await lab.sql('node-2', 'ALTER SYSTEM SET max_locks_per_transaction = 1000000000');
   await lab.refused('rejoin', 'node-1', { how: 'copy' });
-  await lab.sql('node-2', 'ALTER SYSTEM RESET max_connections');
+  await lab.sql('node-2', 'ALTER SYSTEM RESET max_locks_per_transaction');
   await lab.write('node-2', 'old data');
   await has('node-1', 'old data');
   expect(await lab.on('node-1', 'ls', '/var/lib/postgresql/17')).toBe('main');
