@@ -230,6 +230,8 @@ join:
       config=$(awk '/^[a-z]/ { skips = /^(name|tags|bootstrap):/ } !skips' /etc/patroni/config.yml | sed -E "/\b(listen|connect_address):/s/\b$leaderAddress\b/$address/g")
       printf '%s\n' "name: $node" 'tags: { nofailover: false }' "$config" >/etc/patroni/config.yml
       chmod a+r /etc/patroni/config.yml
+      # Patroni must be able to read the keys that it names.
+      base64 -d <<<"$secretSettings" | tar -tzvP | awk '$2 != "root/root" && $NF !~ /config.yml$/ { sub("/", ":", $2); print $2, $NF }' | xargs -rn 2 chown
       systemctl enable --now patroni
   # Only a list that names a member gets the new one, so that a proxy or another etcd stays in use.
   - title: Add the address of its etcd
