@@ -65,7 +65,11 @@ describe('a stopped standby', () => {
   it('gets no repair for an error that is not known, but its line in the log', async () => {
     await lab.sh('node-2', `${stop}; echo 'ssl_cert_file = none' >${own}; ${failToStart}`);
     const { fix, remedies, quote } = await lab.warning('replica/stopped', /could not load server certificate/);
-    expect([fix, remedies, quote?.log?.file]).toEqual(['The cause is not known.', undefined, 'postgresql']);
+    expect([fix, remedies, quote?.log?.file]).toEqual([
+      expect.stringMatching(/^The cause is not known\. Correct the error first/),
+      undefined,
+      'postgresql',
+    ]);
     await lab.sh('node-2', `rm ${own}; systemctl start postgresql`);
   });
 
