@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pack } from 'tar-stream';
 import { expect, it } from 'vitest';
-import { readFirstTarFileTail, packTar } from './tar.ts';
+import { listTarFolder, readFirstTarFileTail, readTarFolder, packTar } from './tar.ts';
 
 const text = (value: string) => Buffer.from(value);
 const deep = `${'folder/'.repeat(20)}${'f'.repeat(90)}`;
@@ -39,4 +41,14 @@ it('fails if an archive ends or breaks in the middle of its file', async () => {
 it('packs the same files to the same bytes', async () => {
   const files = [{ path: 'a', content: text('hi'), mode: 0o600 }];
   expect(await packTar(files)).toEqual(await packTar(files));
+});
+
+it('reports an archive that breaks off as unreadable', async () => {
+  const archive = pack();
+  archive.entry({ name: 'folder', type: 'directory' });
+  archive.entry({ name: 'folder/file' }, Buffer.alloc(4000));
+  archive.finalize();
+  const truncated = (await buffer(archive)).subarray(0, 2000);
+  for (const read of [readTarFolder, listTarFolder, (bytes: Buffer) => readFirstTarFileTail(bytes, 10)])
+    await expect(read(truncated)).rejects.toMatchObject({ code: 'source/unreadable' });
 });

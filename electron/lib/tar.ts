@@ -1,6 +1,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { extract, pack, type Entry, type Extract } from 'tar-stream';
+import { extract, pack, type Entry } from 'tar-stream';
+import { LabError } from '../../shared/errors.ts';
 import { readStreamTail, createFileTooLargeError, maxWholeFileBytes, type FileTail } from './file-end.ts';
 
 /** A file in an archive. */
@@ -28,23 +29,35 @@ export function packTar(files: readonly TarFile[]): Promise<Buffer> {
 type Archive = Buffer | NodeJS.ReadableStream;
 
 /**
- * Returns the entries of an archive for iteration. The next entry only comes after the current one was read, or skipped
- * with `resume`. The archive is closed when the loop is left.
+ * Visits the entries of an archive in order, until `visit` returns false. What it does not read of an entry is skipped.
+ * @throws LabError 'source/unreadable' if the archive breaks off, as an engine's does if a file changes meanwhile
  */
-function openEntries(archive: Archive): Extract {
+async function visitEntries(archive: Archive, visit: (entry: Entry) => Promise<boolean>): Promise<void> {
   const entries = extract();
-  // Errors are ignored here, because the loop over the entries receives them.
+  // Errors are ignored here and on each entry, because the loop over the entries receives them.
   pipeline(Buffer.isBuffer(archive) ? Readable.from(archive) : archive, entries, () => undefined);
-  return entries;
+  try {
+    for await (const entry of entries) {
+      entry.on('error', () => undefined);
+      if (!(await visit(entry))) return;
+      entry.resume();
+    }
+  } catch (error) {
+    if (error instanceof LabError) throw error;
+    throw new LabError('source/unreadable', 'The files could not be read to their end.', {
+      detail: String(error),
+      cause: error,
+    });
+  }
 }
 
 /** Returns the last `maxBytes` of the first regular file in a tar, or null if there is none. */
 export async function readFirstTarFileTail(archive: Archive, maxBytes: number): Promise<FileTail | null> {
   let firstFile: FileTail | null = null;
-  for await (const entry of openEntries(archive)) {
-    if (entry.header.type === 'file' && firstFile === null) firstFile = await readStreamTail(entry, maxBytes);
-    else entry.resume();
-  }
+  await visitEntries(archive, async (entry) => {
+    if (entry.header.type === 'file') firstFile ??= await readStreamTail(entry, maxBytes);
+    return true;
+  });
   return firstFile;
 }
 
@@ -54,18 +67,20 @@ export async function readFirstTarFileTail(archive: Archive, maxBytes: number): 
  */
 async function visitFolderEntries(archive: Archive, visit: (name: string, entry: Entry) => unknown): Promise<boolean> {
   let folder: string | null = null;
-  for await (const entry of openEntries(archive)) {
+  let isFolder = true;
+  await visitEntries(archive, async (entry) => {
     const { name, type } = entry.header;
     const isFirstEntry = folder === null;
-    if (isFirstEntry && type !== 'directory') return false;
+    if (isFirstEntry) isFolder = type === 'directory';
+    if (!isFolder) return false;
     // The first entry sets the folder's name, which gets exactly one slash at its end.
     folder ??= name.replace(/\/?$/, '/');
     const relativeName = name.slice(folder.length).replace(/\/$/, '');
     const isDirectChild = relativeName !== '' && !relativeName.includes('/');
     if (isDirectChild) await visit(relativeName, entry);
-    entry.resume();
-  }
-  return true;
+    return true;
+  });
+  return isFolder;
 }
 
 /**
