@@ -132,7 +132,8 @@ describe('a standby that does not replicate', () => {
     await lab.sh('node-1', line);
     const warning = await lab.warning('replica/not-in-sync', words);
     expect(warning.quote).toMatchObject({ node: 'node-2', log: { file: 'postgresql' } });
-    await lab.follow(warning);
+    // If clients are refused too, the advice stands with that warning.
+    await lab.follow(warning.followsFrom ? await lab.warning(warning.followsFrom.code, /./) : warning);
     await replicates();
   });
 
