@@ -37,16 +37,16 @@ describe('finds the servers that could form a second cluster', () => {
     expect(judge(leader(now), down(before), down(before))).toEqual(oldVoters);
   });
 
-  it('also if they were dropped at different times', () => {
+  it('finds old voters that were dropped at different times', () => {
     expect(judge(leader(stored('1')), down(stored('123')), down(stored('1234')), down('none'))).toContain('2: 2,3 / 1');
   });
 
-  it('also if they are only cut off', () => {
+  it('finds old voters that are only cut off', () => {
     const cut = { cut: true, connected: false, stored: stored('123') };
     expect(judge(leader(stored('1')), cut, cut)).toEqual(oldVoters);
   });
 
-  it('also if one of them runs again', () => {
+  it('finds the old voter that is down while another one runs again', () => {
     const candidate = { kind: 'candidate', connected: false, stored: stored('123') };
     expect(judge(leader(stored('1')), candidate, down(stored('123')))).toEqual(['3: 2,3 / 1']);
   });

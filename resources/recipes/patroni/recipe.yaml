@@ -514,7 +514,6 @@ data:
   load: pg-data load postgres
   discard: pg-data discard postgres
 
-# libpq finds the primary among the addresses. Each dead one costs a second, so in a fixed order two of them would stop all writes.
 timers:
   ttl:
     default: 30s
@@ -546,6 +545,7 @@ timers:
     read: grep -ho '"heartbeat-interval":"[^"]*' /var/log/services/etcd/[@c]* | tail -n 1 | cut -d'"' -f4
     restore: sed -i /^heartbeat-interval:/d /etc/etcd.yaml && systemctl restart etcd
 
+# libpq finds the primary among the addresses. Each dead one costs a second, so in a fixed order two of them would stop all writes.
 canary:
   database: postgres
   failover: 50

@@ -399,7 +399,6 @@ data:
   load: addresses=$addresses valkey-data load
   discard: valkey-data discard
 
-# Without -e, valkey-cli ends with 0 after an error.
 timers:
   down-after-milliseconds:
     default: 30s
@@ -418,6 +417,7 @@ timers:
     read: echo "$(ask-valkey 6379 'CONFIG GET repl-diskless-sync-delay' | tail -n 1 | tr -dc 0-9)s"
     restore: valkey-cli CONFIG SET repl-diskless-sync-delay 5 && valkey-cli CONFIG REWRITE
 
+# Without -e, valkey-cli ends with 0 after an error.
 canary:
   database: valkey
   # If two Sentinels ask for votes at once, neither may win. The next attempt begins after twice failover-timeout.
