@@ -1,7 +1,7 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { Operator } from '../steps/step.ts';
 import type { ActionRequest, LabContext } from './lab.ts';
 import type { RemovalRequest } from './lab.ts';
@@ -67,13 +67,3 @@ export const getRemovalConsent = ({
  */
 export const tryReadNodeFile = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
   tryRead(operator.readFile(node, path));
-
-/** Awaits a read from a node, and returns undefined if it fails with a LabError. */
-export async function tryRead<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (error instanceof LabError) return undefined;
-    throw error;
-  }
-}

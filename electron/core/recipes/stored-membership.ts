@@ -12,7 +12,7 @@ import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import { resolveCommandInput } from '../steps/command-input.ts';
 import { resolveArguments, type NodeCommand, type NodeCommandResult, type Operator } from '../steps/step.ts';
 import { createUnrecordedOperator } from '../steps/unrecorded-operator.ts';
-import { tryRead } from './losses.ts';
+import { tryRead } from '../../lib/try-read.ts';
 
 /** The replica whose files a {@link StoredMembershipReader} reads. */
 export interface StoredMembershipRequest {

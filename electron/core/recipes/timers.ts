@@ -3,7 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { ChangedTimer } from '../../../shared/model/timer.ts';
 import type { Operator } from '../steps/step.ts';
-import { tryRead } from './losses.ts';
+import { tryRead } from '../../lib/try-read.ts';
 
 /** A timer of a product that decides how long a failover takes. Reports name it unless it has its default. */
 export interface ProductTimer {

@@ -18,7 +18,7 @@ import {
 import { findPgpassPassword } from './password-file.ts';
 import { getNodeHostAddress } from './server-state.ts';
 import { getServerPort } from './server-location.ts';
-import { tryRead } from '../../core/recipes/losses.ts';
+import { tryRead } from '../../lib/try-read.ts';
 
 /**
  * The table that the test client writes to. Each row has a series (column `drill`) and the number of a write (column

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { packTar } from '../../../lib/tar.ts';
 import type { ReplicaComparer } from '../../recipes/guard/replica-comparer.ts';
-import { tryRead } from '../../recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { RecipeAction } from '../../recipes/recipe.ts';
 import { recoverQuorumAction } from '../../recipes/recover-quorum.ts';

@@ -21,7 +21,7 @@ import { isWaitingForUpgrade } from './log-errors.ts';
 import type { RaftNode } from './raft-node.ts';
 import { readRaftMetadata, type RaftMetadata } from './raft-metadata.ts';
 import type { LxdSources } from './sources.ts';
-import { tryRead } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 
 /** The intervals and timeouts for polling a daemon. */
 const timingMs = {

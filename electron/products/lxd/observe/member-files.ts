@@ -10,7 +10,7 @@ import { readLastLogLines } from '../../../core/recipes/causes.ts';
 import { findRepeatedExitLine, selectRecentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 import { readRunningPrograms, type Listener } from '../../../core/observers/running-programs.ts';
-import { tryRead } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import { readRunitWantedState } from '../../../core/observers/runit-state.ts';
 
 const pollIntervalMs = 5000;

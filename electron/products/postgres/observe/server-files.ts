@@ -3,7 +3,7 @@ import { readFreeBytes } from '../../../engines/nodes/free-space.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import { getWalFolder } from '../commands.ts';
-import { tryRead } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 
 /** The timeout for reading a file. */
 const readTimeoutMs = 3000;

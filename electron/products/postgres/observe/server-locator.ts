@@ -1,6 +1,6 @@
 import { findPrograms, readRunningPrograms, type RunningPrograms } from '../../../core/observers/running-programs.ts';
 import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
-import { tryRead } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import { defaultPostgresPort, postgresConfigFolder, postgresDataFolder } from '../commands.ts';
 import { findConfiguredValue, getConfiguredDataFolder, mainConfigFile } from '../server-location.ts';
 import { findDataTool, type DataTool } from './data-tool.ts';

@@ -14,7 +14,7 @@ import { StopReasonFinder, type ServerSourceOptions, type ServerStop } from './s
 import { readLastLogLines } from '../../../core/recipes/causes.ts';
 import { postgresServerLog } from '../logs.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
-import { tryRead } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import { clientPasswordFile, replicatorPasswordFile } from '../commands.ts';
 import { findPgpassPassword } from '../password-file.ts';
 import { ServerLocator } from './server-locator.ts';

@@ -1,4 +1,4 @@
-import { tryRead } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 import { asPostgres, postgresBinFolder } from '../commands.ts';
 import { queryEachDatabase } from '../each-database.ts';
