@@ -52,6 +52,7 @@ export const genericWarnings: WarningCodes = {
   'node/not-a-member': 'A node is not a member of the cluster.',
   'node/out-of-memory': 'A node, or a program in it, was killed because the node used up its memory.',
   'node/removed': 'A node was removed from the cluster, and still has its old database.',
+  'product/diagnosis': 'The product itself rates something as abnormal. The message has its words.',
   'proof/interrupted': 'A proof did not restore the lab. Finishing the lab does.',
   'proof/running': 'Another Quorate process is proving the lab.',
   'recipe-test/interrupted': 'A recipe test did not remove its lab. Finishing the lab does.',

@@ -12,6 +12,11 @@ export interface Warning extends Advice {
   readonly message: string;
   /** The node that the warning is about. */
   readonly node?: string;
+  /**
+   * What else the warning is about: further nodes, and the ids, addresses and names of servers and objects. Code uses
+   * this instead of searching the message. It is not published.
+   */
+  readonly subjects?: readonly string[];
   /** In the warning about a restart of the engine: the nodes that it has stopped. They are no faults of their own. */
   readonly stoppedNodes?: readonly string[];
   /** In the warning about an interface that is down: those of the node's addresses in the lab that it has. */
