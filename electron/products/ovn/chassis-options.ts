@@ -6,11 +6,11 @@ import { tryParseJson } from '../../lib/state/state-file.ts';
 import type { Operator, StepOf } from '../../core/steps/step.ts';
 import { getAuxiliaryRole } from '../../engines/labels.ts';
 
-/**
- * Options of ovn-controller(8) that are never copied: those that are set when a chassis joins, and those that name a
- * node's own addresses, bridges and role.
- */
-const nodeSpecificKeys = /^ovn-(remote|nb|encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
+/** Options of ovn-controller(8) that are never copied, because they name a node's own addresses, bridges and role. */
+const nodeSpecificKeys = /^ovn-(encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
+const remoteListKeys = /^ovn-(remote|nb)$/;
+/** A remote on the node itself, such as its own relay, which a new node does not have. */
+const localRemote = /unix:|:(127\.|localhost|\[::1\])/;
 
 /** The JSON of `ovs-vsctl list` for one row and one column: `{"data":[[["map",[["key","value"]]]]]}`. */
 const externalIdsSchema = v.object({
@@ -21,11 +21,12 @@ const externalIdsSchema = v.object({
  * A step that copies to a new chassis the ovn-controller options on which all running chassis agree, e.g.
  * `ovn-remote-probe-interval`. These options are not replicated: each node has them in its local Open vSwitch database.
  * @param programPrefix the prefix of OVN's program names, e.g. `microovn.`
+ * @param copiesRemotes whether the lists of remotes are the user's, who may have put host names or relays there
  */
 export function chassisOptionsStep(
   { resources: labResources }: Pick<CurrentLabState, 'resources'>,
   newNode: string,
-  programPrefix = '',
+  { programPrefix = '', copiesRemotes = false } = {},
 ): StepOf<'procedure'> {
   const vsctl = (targetNode: string, ...args: readonly string[]) =>
     nodeCommand(targetNode, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
@@ -52,6 +53,7 @@ export function chassisOptionsStep(
       ([key, value]) =>
         key.startsWith('ovn-') &&
         !nodeSpecificKeys.test(key) &&
+        (!remoteListKeys.test(key) || (copiesRemotes && !localRemote.test(value))) &&
         otherPeerOptions.every((other) => other.get(key) === value),
     );
     if (sharedOptions.length === 0) return 'They have none in common.';

@@ -47,7 +47,7 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
       : [microovnTokenStep(peer, node, mayHaveOldToken), microovnJoinStep(node, rollbackCommands)]),
     ...microovnSwitchSteps(request, peer, [nodeAddresses]),
     microovnWorkloadStep(request, [nodeAddresses]),
-    chassisOptionsStep(lab, node, 'microovn.'),
+    chassisOptionsStep(lab, node, { programPrefix: 'microovn.' }),
     microovnJoinedStep(node, hasDemoNetwork),
     planPacketStepAfterJoin(nodeAddresses, getNodeAddresses(peer, subnets)),
   ];

@@ -104,7 +104,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
           ),
         ]
       : []),
-    chassisOptionsStep(lab, node),
+    chassisOptionsStep(lab, node, { copiesRemotes: true }),
     ovnRaftHealthStep(request, [labNode]),
     planPacketStepAfterJoin(labNode, getNodeAddresses(adminNode, subnets)),
   ];

@@ -7,7 +7,6 @@ import {
   hostNamesExpression,
   issueCertificatesSteps,
   otherPortsExpression,
-  skipNewMemberScript,
 } from '../troubles/variant-scripts.ts';
 
 /** The healthy variants of the Raft recipe. */
@@ -40,7 +39,7 @@ systemctl restart ovn-central`,
   {
     name: 'host-names',
     title: 'Clients know the servers by their host names',
-    check: `${skipNewMemberScript}\n${checkRemotesScript('tcp:node-[0-9]:664[12]')}`,
+    check: checkRemotesScript('tcp:node-[0-9]:664[12]'),
     stage: [
       { on: 'all', run: `${editRemotesScript(hostNamesExpression)}\nsystemctl restart ovn-northd` },
       awaitChassisStep,
@@ -63,7 +62,6 @@ systemctl restart ovn-northd`,
     name: 'relays',
     title: 'The chassis use OVSDB relays, and northd has its own list of the Southbound servers',
     check: `for server in $addresses; do pgrep -a ovn-northd | grep -F "tcp:$server:6642"; done
-${skipNewMemberScript}
 ${checkRemotesScript('tcp:[0-9.]+:16642', 'ovn-remote')}`,
     stage: [
       {

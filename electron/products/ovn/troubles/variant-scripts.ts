@@ -42,6 +42,3 @@ openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$node" -CA cacert.pem -CAke
 export const checkRemotesScript = (pattern: string, keys = 'ovn-nb ovn-remote'): string => `for key in ${keys}; do
   ovs-vsctl get open . external_ids:$key | grep -Ex '"?(${pattern},?)+"?'
 done`;
-
-/** The first line of a variant's `check` that does not apply to a new member. */
-export const skipNewMemberScript = '[[ " $leader $follower $other " == *" $node "* ]] || exit 0';
