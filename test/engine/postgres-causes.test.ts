@@ -157,7 +157,8 @@ describe('a standby that does not replicate', () => {
 
   it('because it is disconnected', async () => {
     await lab.act('node-2', 'cut');
-    await lab.follow(await lab.warning('replica/not-in-sync', /disconnected/));
+    expect((await lab.warning('replica/not-in-sync', /disconnected/)).followsFrom).toMatchObject({ code: 'node/away' });
+    await lab.act('node-2', 'reconnect');
     await replicates();
   });
 });
