@@ -19,7 +19,7 @@ import { prebuildAppImages } from './prebuild-images.ts';
 import type { InventoryScope } from '../core/labs/inventory.ts';
 import { recordBaselines } from '../core/evidence/changes/record-baseline.ts';
 import { NodeWorkStore } from '../core/labs/node-work-store.ts';
-import { buildOtherProcessWarning } from '../core/labs/node-work-view.ts';
+import { buildOtherProcessWarning } from '../core/labs/status/excuses/node-work.ts';
 import { Labs } from '../core/labs/labs.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { withClientViews } from '../../electron/core/labs/client-views.ts';
+import { withClientViews } from '../../electron/core/labs/status/present/client-views.ts';
 import { cleanUpIfAbandoned } from '../../electron/core/labs/reserved-names.ts';
 import { listClientNodes } from '../../electron/engines/clients.ts';
 import type { DockerRequest } from '../../electron/engines/docker/api.ts';

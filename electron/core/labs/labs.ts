@@ -7,7 +7,7 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import type { NodeWorkStore } from './node-work-store.ts';
-import { showNodeWork } from './node-work-view.ts';
+import { showNodeWork } from './status/excuses/node-work.ts';
 import { NodeExitTracker } from './node-exit-tracker.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';

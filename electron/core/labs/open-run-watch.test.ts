@@ -1,7 +1,7 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
-import { buildOtherProcessWarning } from './node-work-view.ts';
+import { buildOtherProcessWarning } from './status/excuses/node-work.ts';
 import { buildProofWarning } from '../../features/trials/trial-hooks.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 

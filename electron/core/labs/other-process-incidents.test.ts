@@ -3,7 +3,7 @@ import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { ScriptedLab } from '../../../test/fakes/runs/scripted-lab.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { buildOtherProcessWarning } from './node-work-view.ts';
+import { buildOtherProcessWarning } from './status/excuses/node-work.ts';
 import { IncidentRecorder } from './incidents.ts';
 import { Labs } from './labs.ts';
 

@@ -7,23 +7,23 @@ import { deriveLabSubnets } from '../../engines/subnets.ts';
 import { withoutUnrelatedQuotes } from '../evidence/logs/unrelated-quotes.ts';
 import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
-import { withClientViews } from './client-views.ts';
+import { withClientViews } from './status/present/client-views.ts';
 import { FormerMembers } from './former-members.ts';
-import { withoutHarmfulErasure } from './harmful-erasure.ts';
+import { withoutHarmfulErasure } from './status/explain/harmful-erasure.ts';
 import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
-import { InterruptionMask } from './interruption-mask.ts';
+import { InterruptionMask } from './status/excuses/interruptions.ts';
 import type { LabObserverDependencies, LabObservers } from './lab-observers.ts';
 import type { LabResources } from './lab-resources.ts';
 import { buildLabView } from './lab-view.ts';
-import { addLostContainerWarnings } from './lost-containers.ts';
-import { withMissingWarnings } from './missing-warnings.ts';
+import { addLostContainerWarnings } from './status/collect/lost-containers.ts';
+import { withMissingWarnings } from './status/explain/missing-warnings.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
-import { RecoveringNodes } from './recovering-nodes.ts';
-import { withReplacementAdvice } from './replacement-advice.ts';
-import { withStaleMembershipWarnings } from './stale-membership-warnings.ts';
-import { StartAfterRestart } from './start-after-restart.ts';
+import { RecoveringNodes } from './status/excuses/recovery.ts';
+import { withReplacementAdvice } from './status/explain/replacement-advice.ts';
+import { withStaleMembershipWarnings } from './status/explain/stale-membership.ts';
+import { StartAfterRestart } from './status/excuses/start-after-restart.ts';
 
 /** A view, and what it was made from. */
 export interface ViewSources {

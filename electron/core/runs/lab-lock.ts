@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { isProcessLocked, takeProcessLock } from '../../lib/state/process-lock.mjs';
-import { buildOtherProcessWarning } from '../labs/node-work-view.ts';
+import { buildOtherProcessWarning } from '../labs/status/excuses/node-work.ts';
 
 /** How long to wait for the lock, in case the run that holds it is about to end. */
 const lockTimeoutMs = 200;

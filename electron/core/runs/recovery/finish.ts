@@ -4,7 +4,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { Step } from '../../steps/step.ts';
-import { listClusterMemberNames } from '../../labs/lost-containers.ts';
+import { listClusterMemberNames } from '../../labs/status/collect/lost-containers.ts';
 import type { Labs } from '../../labs/labs.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import { deriveLabSubnets } from '../../../engines/subnets.ts';

@@ -1,5 +1,5 @@
 import type { Engines } from '../../../engines/engine.ts';
-import type { SnapshotInProgress } from '../../labs/snapshot-mask.ts';
+import type { SnapshotInProgress } from '../../labs/status/excuses/snapshot.ts';
 import { isOwnerRunning } from '../../../lib/process-liveness.ts';
 import { parseSnapshotRecord } from './record.ts';
 

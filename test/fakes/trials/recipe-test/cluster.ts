@@ -4,7 +4,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { activeBackup, database, replica } from '../../shared/replicas.ts';
-import { withMissingWarnings } from '../../../../electron/core/labs/missing-warnings.ts';
+import { withMissingWarnings } from '../../../../electron/core/labs/status/explain/missing-warnings.ts';
 
 /**
  * Defects that a test injects into the simulated product or its recipe, to check that `quorate recipe test` detects

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { Replica } from '../../../shared/model/replica.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { markForeignReplicas } from '../../../shared/verdict/foreign.ts';
-import { actionRemedy, advise, type Remedy } from '../../../shared/verdict/remedy.ts';
-import { withReplicaOverrides } from '../../../test/fakes/shared/judged.ts';
-import { threeNodeLab } from '../../../test/fakes/shared/lab-view.ts';
-import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
-import { threeVoters, twoBackups } from '../../../test/fakes/shared/states.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { markForeignReplicas } from '../../../../../shared/verdict/foreign.ts';
+import { actionRemedy, advise, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { withReplicaOverrides } from '../../../../../test/fakes/shared/judged.ts';
+import { threeNodeLab } from '../../../../../test/fakes/shared/lab-view.ts';
+import { activeBackup, cluster } from '../../../../../test/fakes/shared/replicas.ts';
+import { threeVoters, twoBackups } from '../../../../../test/fakes/shared/states.ts';
 import { withoutHarmfulErasure } from './harmful-erasure.ts';
 
 const replace: Remedy = { do: 'replace-member', node: 'node-3' };

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { MemberView } from '../../../shared/model/member-view.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { advise } from '../../../shared/verdict/remedy.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { threeNodeLab } from '../../../test/fakes/shared/lab-view.ts';
-import { database, replica } from '../../../test/fakes/shared/replicas.ts';
-import { withStaleMembershipWarnings } from './stale-membership-warnings.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { MemberView } from '../../../../../shared/model/member-view.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { advise } from '../../../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { threeNodeLab } from '../../../../../test/fakes/shared/lab-view.ts';
+import { database, replica } from '../../../../../test/fakes/shared/replicas.ts';
+import { withStaleMembershipWarnings } from './stale-membership.ts';
 
 const stored = (clusterId: string, ...numbers: number[]) => ({
   clusterId,

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { LabView } from '../../../shared/model/lab.ts';
-import { listHeadlineRepairs } from '../../../shared/verdict/strip-repairs.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { labView } from '../../../test/e2e/lab/views.ts';
-import { SnapshotMask, type SnapshotInProgress } from './snapshot-mask.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { listHeadlineRepairs } from '../../../../../shared/verdict/strip-repairs.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { labView } from '../../../../../test/e2e/lab/views.ts';
+import { SnapshotMask, type SnapshotInProgress } from './snapshot.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,15 +1,15 @@
-import type { Replica } from '../../../shared/model/replica.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeView } from '../../../shared/model/node.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import { formatList, plural } from '../../../shared/text/sentences.ts';
-import { getQuorum } from '../../../shared/verdict/quorum.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { buildAbsenceWarnings, traceRootCauses } from '../../../shared/verdict/root-causes.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { isAboutManager, isAboutServers } from '../../../shared/verdict/warning-kinds.ts';
-import type { HasPersisted } from '../observers/problem-debouncer.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../../shared/model/node.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import type { ActionInfo } from '../../../../../shared/model/recipe.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { buildAbsenceWarnings, traceRootCauses } from '../../../../../shared/verdict/root-causes.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { isAboutManager, isAboutServers } from '../../../../../shared/verdict/warning-kinds.ts';
+import type { HasPersisted } from '../../../observers/problem-debouncer.ts';
 
 /**
  * How long a state must persist to get a warning. A supervisor's restart of a server, and an election, take less time.

@@ -1,9 +1,9 @@
-import type { ClientNodeView } from '../../../shared/model/client-node.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import { listClientLinks, listClientNodes, toNamedClient } from '../../engines/clients.ts';
-import type { FoundNode, FoundResources } from '../../engines/found-resources.ts';
-import { labelKeys } from '../../engines/labels.ts';
-import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
+import type { ClientNodeView } from '../../../../../shared/model/client-node.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { listClientLinks, listClientNodes, toNamedClient } from '../../../../engines/clients.ts';
+import type { FoundNode, FoundResources } from '../../../../engines/found-resources.ts';
+import { labelKeys } from '../../../../engines/labels.ts';
+import { getLabelledAddresses } from '../../../../engines/nodes/addresses.ts';
 
 /** Adds a lab's client nodes to its finished view, so that nothing else in the view can depend on them. */
 export function withClientViews(

@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { analyseFaults } from '../../../shared/incident/faults.ts';
-import type { LabEvent } from '../../../shared/model/event.ts';
-import type { HistoryEntry } from '../../../shared/model/history.ts';
-import type { StoredIncident } from '../../../shared/model/incident.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { ScriptedLab } from '../../../test/fakes/runs/scripted-lab.ts';
-import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { useFakeSleep } from '../../../test/fakes/sleep.ts';
-import { IncidentRecorder } from './incidents.ts';
-import { Labs } from './labs.ts';
+import { analyseFaults } from '../../../../../shared/incident/faults.ts';
+import type { LabEvent } from '../../../../../shared/model/event.ts';
+import type { HistoryEntry } from '../../../../../shared/model/history.ts';
+import type { StoredIncident } from '../../../../../shared/model/incident.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { ScriptedLab } from '../../../../../test/fakes/runs/scripted-lab.ts';
+import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
+import { useFakeSleep } from '../../../../../test/fakes/sleep.ts';
+import { IncidentRecorder } from '../../incidents.ts';
+import { Labs } from '../../labs.ts';
 
 let lab: ScriptedLab;
 let labs: Labs;

@@ -1,9 +1,9 @@
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { getQuorum } from '../../../shared/verdict/quorum.ts';
-import { advise, isNodeRemoval, quoteRemedy } from '../../../shared/verdict/remedy.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { isUnusableReplica } from '../../../shared/verdict/warning-kinds.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { advise, isNodeRemoval, quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.ts';
 
 /**
  * Adds the advice to replace a member whose data is unusable, after the repairs that its product knows, and a stopped

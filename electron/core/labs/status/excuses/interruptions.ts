@@ -1,13 +1,13 @@
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Millis, Observed } from '../../../shared/model/observed.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import type { FoundResources } from '../../engines/found-resources.ts';
-import type { NodeAccess } from '../../engines/node-access.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
-import { describeSuspension, type Suspension } from '../../lib/suspensions.ts';
-import { findEngineInterruption } from './engine-interruptions.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import type { FoundResources } from '../../../../engines/found-resources.ts';
+import type { NodeAccess } from '../../../../engines/node-access.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { describeSuspension, type Suspension } from '../../../../lib/suspensions.ts';
+import { findEngineInterruption } from '../../engine-interruptions.ts';
 import { OverloadCheck } from './overload-check.ts';
-import { fingerprintFaults, hasRecovered } from './snapshot-mask.ts';
+import { fingerprintFaults, hasRecovered } from './snapshot.ts';
 import type { StartAfterRestart } from './start-after-restart.ts';
 
 /** The times that count from the moment of waking up. */

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { formatRemedyCommand } from '../../../shared/verdict/remedy.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { threeNodeLab } from '../../../test/fakes/shared/lab-view.ts';
-import { cluster } from '../../../test/fakes/shared/replicas.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { formatRemedyCommand } from '../../../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { threeNodeLab } from '../../../../../test/fakes/shared/lab-view.ts';
+import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
 import { withReplacementAdvice } from './replacement-advice.ts';
 
 const listCommands = (view: LabView) =>

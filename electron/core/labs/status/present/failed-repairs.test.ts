@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { HistoryEntry } from '../../../shared/model/history.ts';
-import { actionRemedy, advise, getRemedyKey } from '../../../shared/verdict/remedy.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { labView } from '../../../test/e2e/lab/views.ts';
+import type { HistoryEntry } from '../../../../../shared/model/history.ts';
+import { actionRemedy, advise, getRemedyKey } from '../../../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { labView } from '../../../../../test/e2e/lab/views.ts';
 import { FailedRepairs } from './failed-repairs.ts';
 
 const start = actionRemedy('start-server', 'node-2');

@@ -1,11 +1,11 @@
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeView } from '../../../shared/model/node.ts';
-import type { Millis } from '../../../shared/model/observed.ts';
-import type { RecoveryCause, Warning } from '../../../shared/model/warning.ts';
-import { omitKeys } from '../../../shared/omit-keys.ts';
-import { isLinkSymptom } from '../../../shared/verdict/link-warnings.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { isServerDownWarning } from '../../../shared/verdict/warning-kinds.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../../shared/model/node.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
+import type { RecoveryCause, Warning } from '../../../../../shared/model/warning.ts';
+import { omitKeys } from '../../../../../shared/omit-keys.ts';
+import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { isServerDownWarning } from '../../../../../shared/verdict/warning-kinds.ts';
 
 /**
  * How long servers can take to reconnect after a link is healed, even if the lab seems healthy in between. TCP backs

@@ -1,11 +1,11 @@
-import { listLabLinks } from '../../../shared/links/reach.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Millis } from '../../../shared/model/observed.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import type { FoundNode, FoundResources } from '../../engines/found-resources.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
-import { findEngineInterruption } from './engine-interruptions.ts';
+import { listLabLinks } from '../../../../../shared/links/reach.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import type { FoundNode, FoundResources } from '../../../../engines/found-resources.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { findEngineInterruption } from '../../engine-interruptions.ts';
 
 /** The times that count from the latest start of a node. They are longer for slow nodes. */
 const timeoutsMs = {

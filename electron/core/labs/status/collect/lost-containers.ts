@@ -1,8 +1,8 @@
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import type { FoundResources } from '../../engines/found-resources.ts';
-import type { LabSubnets } from '../../engines/subnets.ts';
-import { hasContainer, withNodeNames } from './members-without-container.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import type { FoundResources } from '../../../../engines/found-resources.ts';
+import type { LabSubnets } from '../../../../engines/subnets.ts';
+import { hasContainer, withNodeNames } from '../../members-without-container.ts';
 
 /**
  * Adds a warning for each member without a container, and marks the lab as incomplete. This happens if an upgrade is

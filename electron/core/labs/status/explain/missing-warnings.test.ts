@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { buildVerdictInput, withReplicaOverrides } from '../../../test/fakes/shared/judged.ts';
-import { activeBackup, cluster, dqlite } from '../../../test/fakes/shared/replicas.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { buildVerdictInput, withReplicaOverrides } from '../../../../../test/fakes/shared/judged.ts';
+import { activeBackup, cluster, dqlite } from '../../../../../test/fakes/shared/replicas.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
 
 const viewOf = (database: DatabaseView, dead: readonly string[] = [], warnings: readonly Warning[] = []) =>

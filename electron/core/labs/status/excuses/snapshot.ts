@@ -1,8 +1,8 @@
-import { LabError } from '../../../shared/errors.ts';
-import { listLabLinks } from '../../../shared/links/reach.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Millis } from '../../../shared/model/observed.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import { LabError } from '../../../../../shared/errors.ts';
+import { listLabLinks } from '../../../../../shared/links/reach.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
 
 /** No engine reports the end of a snapshot, so it is polled. */
 const pollIntervalMs = 1000;

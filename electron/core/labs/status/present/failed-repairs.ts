@@ -1,7 +1,7 @@
-import type { HistoryEntry, LabHistory } from '../../../shared/model/history.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { getRemedyKey } from '../../../shared/verdict/remedy.ts';
+import type { HistoryEntry, LabHistory } from '../../../../../shared/model/history.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { getRemedyKey } from '../../../../../shared/verdict/remedy.ts';
 
 /**
  * For how long a failed repair is no longer offered. That expires, because the user may have fixed the cause of the

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { analyseFaults } from '../../../shared/incident/faults.ts';
-import { IncidentTracker } from '../../../shared/incident/incident-tracker.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeWorkKind } from '../../../shared/model/node-work.ts';
-import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { computeVerdict } from '../../../shared/verdict/verdict.ts';
-import { threeNodeLab } from '../../../test/fakes/shared/lab-view.ts';
-import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
-import { showNodeWork } from './node-work-view.ts';
+import { analyseFaults } from '../../../../../shared/incident/faults.ts';
+import { IncidentTracker } from '../../../../../shared/incident/incident-tracker.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { NodeWorkKind } from '../../../../../shared/model/node-work.ts';
+import { listRepairs } from '../../../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { threeNodeLab } from '../../../../../test/fakes/shared/lab-view.ts';
+import { activeBackup, cluster } from '../../../../../test/fakes/shared/replicas.ts';
+import { showNodeWork } from './node-work.ts';
 
 const show = (view: LabView, kind: NodeWorkKind, node: string) =>
   showNodeWork(view, { kind, nodes: [node], isOtherProcess: true });

@@ -1,15 +1,15 @@
-import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import type { Replica } from '../../../shared/model/replica.ts';
-import { hasElections } from '../../../shared/model/replication.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { omitKeys } from '../../../shared/omit-keys.ts';
-import { formatList } from '../../../shared/text/sentences.ts';
-import { listReplicatingStandbys } from '../../../shared/verdict/activity.ts';
-import { listForeignReplicas } from '../../../shared/verdict/foreign.ts';
-import { getTally } from '../../../shared/verdict/quorum.ts';
-import { isNodeRemoval, mentionsRemedy, type Advice, type Remedy } from '../../../shared/verdict/remedy.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { ActionInfo } from '../../../../../shared/model/recipe.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
+import { hasElections } from '../../../../../shared/model/replication.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { omitKeys } from '../../../../../shared/omit-keys.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { listReplicatingStandbys } from '../../../../../shared/verdict/activity.ts';
+import { listForeignReplicas } from '../../../../../shared/verdict/foreign.ts';
+import { getTally } from '../../../../../shared/verdict/quorum.ts';
+import { isNodeRemoval, mentionsRemedy, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'erases'>[];
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { analyseFaults, formatFaultsTitle, isAftermath } from '../../../shared/incident/faults.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeView } from '../../../shared/model/node.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { buildViewWithLinkFaults, linkFaultBetween, partitionFaults } from '../../../test/fakes/shared/linked.ts';
-import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { adviseUnknownCause } from '../recipes/causes.ts';
-import { RecoveringNodes } from './recovering-nodes.ts';
+import { analyseFaults, formatFaultsTitle, isAftermath } from '../../../../../shared/incident/faults.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../../shared/model/node.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { buildViewWithLinkFaults, linkFaultBetween, partitionFaults } from '../../../../../test/fakes/shared/linked.ts';
+import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
+import { adviseUnknownCause } from '../../../recipes/causes.ts';
+import { RecoveringNodes } from './recovery.ts';
 
 const healthy = [cluster(['up', 'up', 'up', 'up', 'up'])];
 const degraded = [cluster(['up', 'up', 'up', 'silent', 'silent'])];

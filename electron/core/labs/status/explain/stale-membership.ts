@@ -1,9 +1,9 @@
-import type { LabView } from '../../../shared/model/lab.ts';
-import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
-import { hasElections } from '../../../shared/model/replication.ts';
-import { toReference, type Warning } from '../../../shared/model/warning.ts';
-import { omitKeys } from '../../../shared/omit-keys.ts';
-import { formatList } from '../../../shared/text/sentences.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { recoverQuorumId, type ActionInfo } from '../../../../../shared/model/recipe.ts';
+import { hasElections } from '../../../../../shared/model/replication.ts';
+import { toReference, type Warning } from '../../../../../shared/model/warning.ts';
+import { omitKeys } from '../../../../../shared/omit-keys.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import {
   actionRemedy,
   advise,
@@ -11,15 +11,15 @@ import {
   isNodeRemoval,
   quoteRemedy,
   type Advice,
-} from '../../../shared/verdict/remedy.ts';
+} from '../../../../../shared/verdict/remedy.ts';
 import {
   canFormSecondCluster,
   describeStaleServers,
   listStaleServers,
   listStaleServersStartedBy,
   type StaleServer,
-} from '../../../shared/verdict/stale-membership.ts';
-import { isServerDownWarning, isUnusableReplica } from '../../../shared/verdict/warning-kinds.ts';
+} from '../../../../../shared/verdict/stale-membership.ts';
+import { isServerDownWarning, isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.ts';
 
 /**
  * Adds a warning for each node whose servers no longer belong to the lab's cluster, and removes the advice to start

@@ -1,18 +1,18 @@
-import { isEffectWarning } from '../../../shared/incident/faults.ts';
-import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import { buildWorkNotices, nodeWorkPhrases, type NodeWork } from '../../../shared/model/node-work.ts';
-import type { Replica } from '../../../shared/model/replica.ts';
-import { findRootCause, type Warning } from '../../../shared/model/warning.ts';
-import { omitKeys } from '../../../shared/omit-keys.ts';
-import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
-import { isInformationalWarning } from '../../../shared/verdict/health.ts';
-import { isAboutInterruption } from '../../../shared/verdict/interruption.ts';
-import { isLinkSymptom } from '../../../shared/verdict/link-warnings.ts';
-import { isChangedByOtherProcess } from '../../../shared/verdict/other-process.ts';
-import { getTally } from '../../../shared/verdict/quorum.ts';
-import { mentionsWord } from '../../../shared/text/mentions.ts';
-import type { CurrentWork } from './node-work-store.ts';
+import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { buildWorkNotices, nodeWorkPhrases, type NodeWork } from '../../../../../shared/model/node-work.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
+import { findRootCause, type Warning } from '../../../../../shared/model/warning.ts';
+import { omitKeys } from '../../../../../shared/omit-keys.ts';
+import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts';
+import { isInformationalWarning } from '../../../../../shared/verdict/health.ts';
+import { isAboutInterruption } from '../../../../../shared/verdict/interruption.ts';
+import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
+import { isChangedByOtherProcess } from '../../../../../shared/verdict/other-process.ts';
+import { getTally } from '../../../../../shared/verdict/quorum.ts';
+import { mentionsWord } from '../../../../../shared/text/mentions.ts';
+import type { CurrentWork } from '../../node-work-store.ts';
 
 /** The warnings about a node that no work on it can cause. */
 const unrelatedCodes: readonly Warning['code'][] = ['disk/fault', 'link/cut', 'link/slow', 'node/out-of-memory'];

@@ -1,16 +1,16 @@
-import { LabError } from '../../../shared/errors.ts';
-import { listLabLinks } from '../../../shared/links/reach.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { Millis } from '../../../shared/model/observed.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
-import { isEffectWarning } from '../../../shared/incident/faults.ts';
-import { formatRoughDuration } from '../../../shared/text/duration.ts';
-import { isInformationalWarning } from '../../../shared/verdict/health.ts';
-import { isLinkSymptom } from '../../../shared/verdict/link-warnings.ts';
-import type { FoundNode } from '../../engines/found-resources.ts';
-import type { NodeAccess } from '../../engines/node-access.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
-import { suspensions } from '../../lib/suspensions.ts';
+import { LabError } from '../../../../../shared/errors.ts';
+import { listLabLinks } from '../../../../../shared/links/reach.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
+import { formatRoughDuration } from '../../../../../shared/text/duration.ts';
+import { isInformationalWarning } from '../../../../../shared/verdict/health.ts';
+import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import type { NodeAccess } from '../../../../engines/node-access.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { suspensions } from '../../../../lib/suspensions.ts';
 
 /** A command that does nothing takes milliseconds. If it takes this long, a poll has no chance. */
 const slowCommandMs = 2000;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { LabView } from '../../../shared/model/lab.ts';
-import type { MemberView } from '../../../shared/model/member-view.ts';
-import type { FoundResources } from '../../engines/found-resources.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { MemberView } from '../../../../../shared/model/member-view.ts';
+import type { FoundResources } from '../../../../engines/found-resources.ts';
 import { addLostContainerWarnings } from './lost-containers.ts';
 
 const subnets = { mgmt: '172.28.0' };
