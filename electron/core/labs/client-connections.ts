@@ -1,8 +1,9 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { ClientNodeView } from '../../../shared/model/client-node.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { Poller } from '../../lib/poller.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 const pollIntervalMs = 1500;
@@ -32,15 +33,15 @@ function parsePeers(output: string): readonly Peer[] {
 export class ClientConnectionPoll {
   /** Null until the first poll has ended. */
   #peersByNode: ReadonlyMap<string, readonly Peer[]> | null = null;
-  #timer: NodeJS.Timeout | undefined;
-  #isClosed = false;
+  readonly #poller: Poller;
 
   constructor(
     private readonly engine: Pick<NodeAccess, 'exec'>,
     private readonly listNodes: () => readonly FoundNode[],
-    private readonly onChange: () => void,
+    onChange: () => void,
   ) {
-    void this.#poll();
+    this.#poller = new Poller(() => this.#poll(), onChange);
+    this.#poller.request();
   }
 
   get settled(): boolean {
@@ -60,29 +61,17 @@ export class ClientConnectionPoll {
   }
 
   close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#poller.close();
   }
 
-  async #poll(): Promise<void> {
+  async #poll(): Promise<number> {
     const runningNodes = this.listNodes().filter(({ state }) => state === 'running');
-    const entries = await Promise.all(
-      runningNodes.map(async ({ node, id }) => [node, await this.#listPeers(id)] as const),
-    );
-    if (this.#isClosed) return;
-    this.#peersByNode = new Map(entries);
-    this.onChange();
-    this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
-  }
-
-  async #listPeers(id: string): Promise<readonly Peer[]> {
-    try {
-      const { stdout } = await this.engine.exec(id, listPeersCommand, { timeoutMs, isPoll: true });
-      return parsePeers(stdout);
-    } catch (error) {
-      // The node has just stopped or was paused, which its own card shows.
-      if (error instanceof LabError) return [];
-      throw error;
-    }
+    const entries = runningNodes.map(async ({ node, id }) => {
+      // A node that has just stopped or was paused shows that on its own card.
+      const result = await tryRead(this.engine.exec(id, listPeersCommand, { timeoutMs, isPoll: true }));
+      return [node, parsePeers(result?.stdout ?? '')] as const;
+    });
+    this.#peersByNode = new Map(await Promise.all(entries));
+    return pollIntervalMs;
   }
 }

@@ -1,8 +1,9 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { NodeUsage } from '../../../shared/model/node.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { Poller } from '../../lib/poller.ts';
+import { tryRead } from '../../lib/try-read.ts';
 
 const pollIntervalMs = 4000;
 const firstPollDelayMs = 500;
@@ -16,8 +17,7 @@ const concurrency = 3;
 export class UsagePoll {
   readonly #usageByNodeId = new Map<string, NodeUsage>();
   #runningNodeIds: readonly string[] = [];
-  #timer: NodeJS.Timeout | null = null;
-  #isClosed = false;
+  readonly #poller: Poller;
 
   constructor(
     private readonly options: {
@@ -26,8 +26,8 @@ export class UsagePoll {
       readonly onChange: () => void;
     },
   ) {
-    this.#timer = setTimeout(() => void this.#measureAll(), firstPollDelayMs);
-    this.#timer.unref();
+    this.#poller = new Poller((signal) => this.#measureAll(signal), options.onChange);
+    this.#poller.schedule(firstPollDelayMs);
   }
 
   /** The latest usage, by the engine's id of the node. */
@@ -41,30 +41,23 @@ export class UsagePoll {
   }
 
   close(): void {
-    this.#isClosed = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#poller.close();
   }
 
-  async #measureAll(): Promise<void> {
+  async #measureAll(signal: AbortSignal): Promise<number> {
     const queue = [...this.#runningNodeIds];
     const worker = async () => {
-      for (let id = queue.shift(); id !== undefined && !this.#isClosed; id = queue.shift()) await this.#measure(id);
+      for (let id = queue.shift(); id !== undefined && !signal.aborted; id = queue.shift()) await this.#measure(id);
     };
     await Promise.all(Array.from({ length: concurrency }, worker));
-    if (this.#isClosed) return;
-    this.options.onChange();
-    this.#timer = setTimeout(() => void this.#measureAll(), pollIntervalMs);
-    this.#timer.unref();
+    return pollIntervalMs;
   }
 
   async #measure(id: string): Promise<void> {
-    try {
-      const { cpuPercent, memoryMiB } = await this.options.engine.stats(id);
-      this.#usageByNodeId.set(id, { cpuPercent, memoryMiB, observedAt: this.options.now() });
-    } catch (error) {
-      // A LabError means that the node cannot be measured, e.g. because it has just stopped.
-      if (!(error instanceof LabError)) throw error;
-      this.#usageByNodeId.delete(id);
-    }
+    // A node that has just stopped cannot be measured.
+    const stats = await tryRead(this.options.engine.stats(id));
+    if (stats === undefined) return void this.#usageByNodeId.delete(id);
+    const { cpuPercent, memoryMiB } = stats;
+    this.#usageByNodeId.set(id, { cpuPercent, memoryMiB, observedAt: this.options.now() });
   }
 }

@@ -1,0 +1,51 @@
+/**
+ * Runs a poll again and again, and never two at once. Its timer does not keep the process running.
+ */
+export class Poller {
+  readonly #closed = new AbortController();
+  #timer: NodeJS.Timeout | undefined;
+  #isPolling = false;
+  #isRequested = false;
+
+  /**
+   * @param poll resolves to the pause before the next poll in ms, or to null for none until one is requested. Its
+   *   signal aborts when the poller is closed
+   * @param onPolled called after each poll, unless the poller is closed
+   */
+  constructor(
+    private readonly poll: (signal: AbortSignal) => Promise<number | null>,
+    private readonly onPolled: () => void = () => {},
+  ) {}
+
+  get isPolling(): boolean {
+    return this.#isPolling;
+  }
+
+  /** Polls now, or again after the poll that is in progress. */
+  request(): void {
+    if (this.#isPolling) this.#isRequested = true;
+    else if (!this.#closed.signal.aborted) void this.#run();
+  }
+
+  /** Polls after a pause, in place of any poll that is scheduled. */
+  schedule(pauseMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.request(), pauseMs).unref();
+  }
+
+  close(): void {
+    this.#closed.abort();
+    clearTimeout(this.#timer);
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#closed;
+    clearTimeout(this.#timer);
+    [this.#isPolling, this.#isRequested] = [true, false];
+    const pauseMs = await this.poll(signal).finally(() => (this.#isPolling = false));
+    if (signal.aborted) return;
+    if (pauseMs !== null) this.schedule(pauseMs);
+    this.onPolled();
+    if (this.#isRequested && !this.#isPolling) this.request();
+  }
+}
