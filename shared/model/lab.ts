@@ -8,7 +8,7 @@ import type { MemberView } from './member-view.ts';
 import type { NodeState, NodeView } from './node.ts';
 import type { Millis } from './observed.ts';
 import type { LabRequest } from './request.ts';
-import type { Warning } from './warning.ts';
+import type { RecoveryCause, Warning } from './warning.ts';
 
 /**
  * How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a
@@ -37,6 +37,14 @@ export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 export interface SnapshotPause {
   /** The state from which the headline was computed before the snapshot. Null if the lab was not observed then. */
   readonly before: Pick<LabView, 'state' | 'nodes' | 'databases'> | null;
+}
+
+/** A node that has just come back, and has not caught up yet. */
+export interface RecoveringNode {
+  readonly node: string;
+  readonly from: RecoveryCause;
+  /** When its fault ended. */
+  readonly since: Millis;
 }
 
 /** The state of a lab at one moment. `inspect --json` prints it, and the lab screen shows it. */
@@ -92,6 +100,8 @@ export interface LabView {
    * before the snapshot.
    */
   readonly saving?: SnapshotPause;
+  /** Missing if there are none. The warnings that they explain have `recoversFrom`. */
+  readonly recovering?: readonly RecoveringNode[];
   /** The keys (see `getRemedyKey`) of the repairs that have just failed. Missing if there are none. */
   readonly failedRepairs?: readonly string[];
   /** When this view was made. */

@@ -38,7 +38,7 @@ export interface Warning extends Advice {
    * name of its network. The default is the lab's first network.
    */
   readonly path?: { readonly network?: string; readonly nodes: readonly string[] };
-  /** Set if a fault of `node` ended a moment ago, and no other cause of the warning is known. */
+  /** Set if the warning follows from a node that has just come back. It then only advises waiting. */
   readonly recoversFrom?: RecoveryCause;
   /** The unresponsive nodes for which a program waits until it times out. The warning follows from their faults. */
   readonly waitsFor?: readonly string[];
@@ -53,6 +53,15 @@ export interface Warning extends Advice {
    */
   readonly followsFrom?: WarningReference;
 }
+
+/** Lists all that a warning is about: its nodes, and the ids, addresses and names in its `subjects`. */
+export const listSubjects = ({ node, peers = [], waitsFor = [], path, subjects = [] }: Warning): readonly string[] => [
+  ...(node === undefined ? [] : [node]),
+  ...peers,
+  ...waitsFor,
+  ...(path?.nodes ?? []),
+  ...subjects,
+];
 
 /** Refers to another warning of the same lab. A field that is left out matches any value. */
 export type WarningReference = Pick<Warning, 'code' | 'node' | 'database'> & Partial<Pick<Warning, 'message'>>;

@@ -279,12 +279,13 @@ function isServerDown(replica: Replica): boolean {
 
 /**
  * Whether the root causes speak for starting a server. One must be about it, which only appears once its state
- * persists, and none may know better: by a remedy of its own, or because the server crashes or its state is not known.
+ * persists, and none may know better: by a remedy of its own, or because the server is still starting, crashes, or its
+ * state is not known.
  */
 function needsOnlyStart(rootCauses: readonly Warning[], { id }: DatabaseView, node: string): boolean {
   const causes = rootCauses.filter((one) => one.node === node && (one.database ?? id) === id && isAboutServers(one));
-  const knowsBetter = ({ code, remedies = [] }: Warning) =>
-    remedies.length > 0 || code === 'replica/crashing' || code.startsWith('status/');
+  const knowsBetter = ({ code, remedies = [], recoversFrom }: Warning) =>
+    remedies.length > 0 || recoversFrom !== undefined || code === 'replica/crashing' || code.startsWith('status/');
   return causes.length > 0 && !causes.some(knowsBetter);
 }
 

@@ -22,11 +22,15 @@ const canCause = (cause: Warning, warning: Warning) =>
  * Finds the root cause of each of a lab's warnings, by the rules in cause-rules.ts. A link that would close a cycle is
  * left out, so every consequence has a root cause. A node that is down is a root cause even if the lab has no warning
  * about it yet.
+ * @param assumedAbsences further nodes that count as down, each with the warning that stands for that
  */
-export function traceRootCauses(lab: WarnedLab): RootCauses {
+export function traceRootCauses(lab: WarnedLab, assumedAbsences: ReadonlyMap<string, Warning> = new Map()): RootCauses {
   const { nodes, databases, warnings = [] } = lab;
   if (warnings.length === 0) return new Map();
-  const absences = findAbsences(lab);
+  const absences = new Map([
+    ...[...findAbsences(lab)].filter(([node]) => !assumedAbsences.has(node)),
+    ...assumedAbsences,
+  ]);
   const candidates = [...new Set([...absences.values(), ...warnings])];
   const causes = new Map<Warning, Warning>();
   const findRoot = (warning: Warning): Warning => {
@@ -57,7 +61,7 @@ export function buildAbsenceWarnings({
   );
   return describeUnavailableNodes(unexplainedNodes).map(({ nodes: names, sentence }) => {
     const [node, otherNode] = names;
-    const subject = node === undefined || otherNode !== undefined ? {} : { node };
+    const subject = node === undefined || otherNode !== undefined ? { subjects: names } : { node };
     return { nodes: names, warning: { code: 'node/away', message: `${sentence}.`, ...subject } };
   });
 }
