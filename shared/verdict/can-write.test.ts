@@ -285,7 +285,8 @@ describe('a database whose servers were all down before the first poll', () => {
   );
 
   it.each([[['stopped', 'stopped', 'unknown']], [['gone', 'gone', 'gone']]] as const)('is unknown with %j', (kinds) => {
-    expect(canWrite(buildVerdictInput([neverObserved(kinds)]), [])).toMatchObject({ cause: 'unknown' });
+    const stoppedNodes = kinds.flatMap((kind, at) => (kind === 'gone' ? `node-${at + 1}` : []));
+    expect(canWrite(buildVerdictInput([neverObserved(kinds)], stoppedNodes), [])).toMatchObject({ cause: 'unknown' });
   });
 
   it('is no outage while a run may still start the servers', () => {

@@ -1,5 +1,7 @@
 import { describeBlockedCommits } from './activity-text.ts';
 import { listFailoverReadyNodes } from './activity.ts';
+import { applyClientResult } from './client-result.ts';
+import { explainServersDown } from './servers-down.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { listDatabaseRequirements, buildQuorumRequirement } from './database-requirements.ts';
 import type { VerdictInput } from './verdict-types.ts';
@@ -59,8 +61,7 @@ export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirem
     ...listEntryRequirements(lab),
     ...talliedDatabases.flatMap((one) =>
       [
-        ...listReplicaRequirements(one),
-        ...listStateRequirements(one, lab),
+        ...applyClientResult([...listReplicaRequirements(one), ...listStateRequirements(one, lab)], one.database, lab),
         ...listManagerRequirements(one, talliedDatabases),
         ...listPartitionRequirements(one, talliedDatabases),
         ...listComponentRequirements(one),
@@ -105,40 +106,12 @@ function listStateRequirements({ database, tally }: TalliedDatabase, lab: Verdic
     );
   if (state === 'no-leader' && !holdsElections)
     return failWith('no-active', `${databaseName} has no ${getRolePhrases(database).activeNoun}`);
-  const outageReason =
-    explainOnlyReplicaOutage(database) ?? (state === 'unknown' ? explainAllServersDown(database, lab) : null);
-  if (outageReason !== null) return failWith('outage', outageReason);
+  const outageReason = explainServersDown(database, lab);
+  // A failover manager with `withoutQuorum` leaves the servers running, so its own absence proves no outage.
+  if (outageReason !== null && state !== 'lost')
+    return failWith(database.withoutQuorum === undefined ? 'outage' : 'unknown', outageReason);
   if (state === 'unknown' || asking) return failWith('unknown', `The state of ${databaseName} is not known`);
   return state === 'no-leader' ? failWith('electing', `${databaseName} has no leader`) : [];
-}
-
-/**
- * Explains the outage of a database whose only replica is on a node that is stopped, paused or disconnected. Such an
- * outage is certain, although no server responds. Returns null in any other case, and also if no client node responds.
- */
-function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
-  // An entry of the kind `none` is a client node, which has no replica.
-  const [onlyReplica, secondReplica] = replicas.filter(({ kind }) => kind !== 'none');
-  const hasRunningClientNode = replicas.some(({ kind, answers }) => kind === 'none' && answers);
-  if (onlyReplica === undefined || secondReplica !== undefined || !hasRunningClientNode) return null;
-  const explain = (condition: string) => `${onlyReplica.node} has the only copy, and is ${condition}`;
-  if (onlyReplica.kind === 'gone') return explain('not running');
-  if (onlyReplica.kind === 'frozen') return explain('paused');
-  return onlyReplica.cut ? explain('disconnected') : null;
-}
-
-/**
- * Explains the outage of a database that has no running server, although some of its members' nodes run. Such an outage
- * is certain, although no server can say who the voters are. Returns null in any other case, while a run may still be
- * starting the servers, and if writes do not need this database's quorum.
- */
-function explainAllServersDown({ replicas, short, withoutQuorum }: DatabaseView, lab: VerdictInput): string | null {
-  if (lab.state === 'forming' || withoutQuorum !== undefined) return null;
-  const isMember = (node: string) => lab.nodes.every(({ name, outside }) => name !== node || outside !== true);
-  const servers = replicas.filter(({ kind }) => kind !== 'none');
-  const areAllDown = servers.every(({ kind }) => kind === 'stopped' || kind === 'gone' || kind === 'frozen');
-  const hasRunningMember = servers.some(({ kind, node }) => kind === 'stopped' && isMember(node));
-  return areAllDown && hasRunningMember ? `No server of ${short} is running` : null;
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   listPromotableReplicas,
   explainUnfitCandidate,
 } from './activity.ts';
+import { listServingMembers } from './client-result.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { listLinkedQuorumRequirements, mayRegroup, listReachabilityRequirements } from './link-requirements.ts';
 import { isCutFrom } from '../model/replica.ts';
@@ -65,13 +66,14 @@ const plainQuorumRequirement = (database: DatabaseView, tally: Tally): WriteRequ
 
 /**
  * Returns the requirements that arise from voters that refuse clients. In a database where any server can serve writes,
- * a voter that accepts clients must survive. In other databases, losing the leader is a risk, because a refusing voter
+ * a member that accepts clients must survive. In other databases, losing the leader is a risk, because a refusing voter
  * could be elected.
  */
 function refusingVoterRequirements(
-  { replicas, traits, short: databaseName, outage }: DatabaseView,
+  database: DatabaseView,
   { voting: workingVoters, leader }: Tally,
 ): readonly WriteRequirement[] {
+  const { replicas, traits, short: databaseName, outage } = database;
   const canAnyServerWrite = traits.leaderless === true || traits.forwardsWrites === true;
   const refusingVoters = replicas.flatMap(({ node, refusesClients: why }) => {
     // A refusal by the only server that serves writes is already reported as an outage.
@@ -81,12 +83,14 @@ function refusingVoterRequirements(
   if (canAnyServerWrite && refusingVoters.length > 0) {
     // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
-    const acceptingVoters = workingVoters.filter((node) => !refusingVoters.some((one) => one.node === node));
+    const acceptingMembers = listServingMembers(database).filter((node) =>
+      replicas.some((one) => one.node === node && one.refusesClients === undefined),
+    );
     return [
       {
         cause: 'outage',
         why: refusingVoters.map(({ why }) => why).join('; '),
-        nodes: acceptingVoters,
+        nodes: acceptingMembers,
         minSurvivors: 1,
       },
     ];

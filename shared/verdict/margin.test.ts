@@ -68,11 +68,11 @@ it.for<[string, DatabaseView[]]>([
 });
 
 it.for([
-  [3, 'node-2, node-3 or node-4'],
-  [4, 'node-2, node-3 or 2 others'],
+  [3, 'only node-2, node-3 or node-4'],
+  [4, 'any node but node-1'],
 ] as const)('lists %i backups as %s', ([count, names]) => {
   const lab = buildVerdictInput([activeBackup(['active', ...Array<'backup'>(count).fill('backup')])]);
-  expect(computeVerdict(lab, 0).text).toBe(`Can lose only ${names}`);
+  expect(computeVerdict(lab, 0).text).toBe(`Can lose ${names}`);
 });
 
 it('names the fault that has used up the margin, rather than the first one', () => {

@@ -24,10 +24,12 @@ const amber = { mark: 'warn', background: 'warn' } as const;
  * Builds the headline of a lab whose clients can currently write: which nodes and zones it can lose. The *margin* is
  * the number of arbitrary members that can fail at once. A node is *expendable* if writes survive the loss of that node
  * alone. Otherwise its *obstacles* say why they would not. The first case that applies decides:
- * 1. "No redundancy": each database has one replica, and the lab has one node or is still forming.
- * 2. "Can lose any N nodes": the margin is at least 1.
- * 3. "Cannot lose a node": no expendable node is worth naming.
- * 4. "Can lose only" certain nodes. If these are all cut off from the remaining voters, it "Needs" those voters.
+ * 1. "Clients can write": only the client's result shows that, so no loss can be forecast.
+ * 2. "No redundancy": each database has one replica, and the lab has one node or is still forming.
+ * 3. "Can lose any N nodes": the margin is at least 1.
+ * 4. "Cannot lose a node": no expendable node is worth naming.
+ * 5. "Can lose only" certain nodes, or "any node but" a few. If the expendable nodes are all cut off from the remaining
+ *    voters, it "Needs" those voters.
  * @param cells the status summary of each database, in the order of `lab.databases`
  * @param requirements the conditions that writes depend on
  */
@@ -47,7 +49,16 @@ export function buildMarginVerdict(
   const marginFields = { expendable, margin, ...zoneFields };
   const faultText = describeFirstFault(lab);
   const baseColour = faultText === null ? green : amber;
+  const obstacles = obstaclesByNode.flat();
 
+  const doubts = new Set(obstacles.filter(({ cause }) => cause === 'unknown').map(({ why }) => why));
+  if (doubts.size > 0)
+    return {
+      text: 'Clients can write',
+      detail: `${[...doubts].join('; ')} · a failover may not work`,
+      ...amber,
+      ...marginFields,
+    };
   if (cells.every(({ quorum }) => countReplicas(quorum) === 1)) {
     // During a run, the other nodes may be about to get their replicas.
     if (lab.state === 'forming' && lab.nodes.length - auxiliaryNodes.length > 1)
@@ -56,15 +67,17 @@ export function buildMarginVerdict(
     if (isSingleNode)
       return { text: 'Single node, no redundancy', detail: faultText ?? '', ...baseColour, ...marginFields };
   }
-  const obstacles = obstaclesByNode.flat();
-  const detail = buildDetail(lab, cells, obstacles);
+  const detail = joinNotes([...describeRefusingMembers(lab), buildDetail(lab, cells, obstacles)]);
+  const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
   if (margin > 0) {
     const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${suffix}`;
+    // A zone that is needed by design leaves the lab green, but not one that is needed while members are missing.
+    const isDegraded = zoneLimit !== undefined && unavailableNodeNotes.length > 0;
     return {
       ...buildHeadlineFields(clause),
       ...(zoneLimit !== undefined && { zoneLimit }),
-      detail,
-      ...(lab.databases.some(hasStaleStandby) ? amber : baseColour),
+      detail: isDegraded ? joinNotes([...unavailableNodeNotes, detail]) : detail,
+      ...(isDegraded || lab.databases.some(hasStaleStandby) ? amber : baseColour),
       ...marginFields,
     };
   }
@@ -84,13 +97,11 @@ export function buildMarginVerdict(
     neededNodes.length > 1 &&
     listedNodes.every((node) => isCutOffFrom(neededNodes, node, lab))
       ? `needs ${neededNodes.length === 2 ? 'both' : 'all of'} ${formatList(shortenNames(neededNodes))}`
-      : `can lose only ${formatList(shortenNames(listedNodes), 'or')}`;
+      : describeExpendableNodes(listedNodes, neededNodes);
   const colour = isLimitedByDesign(lab, cells, obstacles) ? baseColour : amber;
-  const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
-  const fullDetail = [...new Set([...unavailableNodeNotes, detail])].filter((part) => part !== '').join(' · ');
   return {
     ...buildHeadlineFields(clause),
-    detail: fullDetail,
+    detail: joinNotes([...unavailableNodeNotes, detail]),
     ...colour,
     ...marginFields,
   };
@@ -102,8 +113,26 @@ const buildHeadlineFields = (clause: string) => ({
   clause,
 });
 
+const joinNotes = (notes: readonly string[]) => [...new Set(notes)].filter((note) => note !== '').join(' · ');
+
+const maxNamesInFull = 3;
+
 const shortenNames = (nodes: readonly string[]) =>
-  nodes.length <= 3 ? nodes : [...nodes.slice(0, 2), `${nodes.length - 2} others`];
+  nodes.length <= maxNamesInFull ? nodes : [...nodes.slice(0, 2), `${nodes.length - 2} others`];
+
+/** Names the nodes that a lab can lose or, if only those fit in full, the nodes that it cannot. */
+const describeExpendableNodes = (expendable: readonly string[], needed: readonly string[]) =>
+  expendable.length > maxNamesInFull && needed.length > 0 && needed.length <= maxNamesInFull
+    ? `can lose any node but ${formatList(needed, 'or')}`
+    : `can lose only ${formatList(shortenNames(expendable), 'or')}`;
+
+/** Names the members through which writes fail, although they work through others. */
+const describeRefusingMembers = ({ databases }: VerdictInput): readonly string[] =>
+  databases.flatMap(({ traits, replicas }) => {
+    const nodes = replicas.filter(({ refusesClients }) => refusesClients !== undefined).map(({ node }) => node);
+    const canAnyServerWrite = traits.forwardsWrites === true || traits.leaderless === true;
+    return canAnyServerWrite && nodes.length > 0 ? `Writes fail through ${formatList(shortenNames(nodes))}` : [];
+  });
 
 /** Whether a node has servers, and a partition separates each of them from all of these other nodes. */
 function isCutOffFrom(others: readonly string[], node: string, { databases }: VerdictInput): boolean {
@@ -205,11 +234,14 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     describeLimitingFault(lab, obstacles) ||
     describeFirstFault(lab) ||
     (obstacles.length === 0 && advisePlacement(lab)?.reason) ||
+    // Each of these keeps other nodes from being expendable, so one alone would not explain the headline.
+    joinNotes([
+      findReason('unconfirmed'),
+      describeManualPromotion(cells.filter(needsManualPromotion)),
+      findReason('no-promotion'),
+    ]) ||
     describeStandbyVoters(lab, cells) ||
-    describeEntryNodes(lab) ||
-    describeManualPromotion(cells.filter(needsManualPromotion)) ||
-    // The failover manager would have no quorum, or too few standbys would confirm commits.
-    findReason('no-promotion', 'unconfirmed')
+    describeEntryNodes(lab)
   );
 }
 

@@ -94,7 +94,7 @@ describe('a database with votes', () => {
       0,
     );
     expect(expendable).toEqual(['node-2', 'node-3', 'node-4', 'node-5']);
-    expect(text).toBe('Can lose only node-2, node-3 or 2 others');
+    expect(text).toBe('Can lose any node but node-1');
   });
 
   it('does not say that servers which respond on other sides are silent', () => {

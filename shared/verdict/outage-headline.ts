@@ -1,4 +1,7 @@
 import { findActivityProblem } from './activity-text.ts';
+import { listManagedDatabases } from './client-result.ts';
+import { areAllNodesOff } from './servers-down.ts';
+import { describeUnavailableNodes } from './unavailable-nodes.ts';
 import { describeFirstFault, describeLinkFault } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 import type { DatabaseView } from '../model/database.ts';
@@ -49,10 +52,7 @@ export function buildOutageHeadline(
     describeObstacles('Clients cannot reach the databases', obstaclesWithCause('entry')) ??
     // A database without elections has several primaries, or none.
     findActivityProblem(cellsWithCause('split', 'no-active')) ??
-    describeObstacles(
-      describeNoWrites(lab, cellsWithCause(...failingWriteCauses)),
-      obstaclesWithCause(...failingWriteCauses),
-    );
+    describeFailingWrites(lab, obstaclesWithCause(...failingWriteCauses));
   if (outage !== null)
     return { ...outage, detail: addRootCause(lab, outage.detail), mark: 'danger', background: 'danger' };
   if (formingDatabases.length > 0) {
@@ -163,18 +163,36 @@ function describeNoQuorum(lab: VerdictInput, cellsWithoutQuorum: readonly StripC
   };
 }
 
-/** Returns the first line for databases that refuse writes. An outage is marked `partly` if only some writes fail. */
-function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): string {
-  const affectsOnlySomeClients = listCellDatabases(lab, cells).every(({ outage }) => outage?.partly === true);
-  return `${affectsOnlySomeClients ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;
+/**
+ * Returns the headline for databases that accept no writes, or null if there are no such obstacles. An outage is marked
+ * `partly` if only some writes fail.
+ */
+function describeFailingWrites(lab: VerdictInput, obstacles: readonly WriteObstacle[]): HeadlineLines | null {
+  if (obstacles.length === 0) return null;
+  const failing = lab.databases.filter(({ id }) => obstacles.some(({ database }) => database === id));
+  // Clients do not write to the database of a failover manager, but to those that it manages.
+  const databases = [
+    ...new Set(
+      failing.flatMap((database) => {
+        const managed = listManagedDatabases(database, lab.databases);
+        return managed.length > 0 ? managed : [database];
+      }),
+    ),
+  ];
+  if (areAllNodesOff(lab))
+    return {
+      text: `${formatNames(databases)} ${plural(databases.length, 'is', 'are')} down`,
+      detail: describeUnavailableNodes(lab.nodes)[0]?.sentence ?? joinReasons(obstacles),
+    };
+  const clients = databases.every(({ outage }) => outage?.partly === true) ? 'Some clients' : 'Clients';
+  return { text: `${clients} cannot write to ${formatNames(databases)}`, detail: joinReasons(obstacles) };
 }
 
 /** Returns the headline for a lab whose state is unknown, with the most specific reason. */
 function describeUnknown(lab: VerdictInput, unknownCells: readonly StripCell[]): Omit<HeadlineWording, 'background'> {
   if (lab.databases.length > 0 && lab.databases.every(hasNoReplicas))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
-  const isAnyNodeUp = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
-  if (!isAnyNodeUp && lab.nodes.length > 0) {
+  if (areAllNodesOff(lab)) {
     const isEngineUnresponsive = lab.nodes.some(({ state }) => state === 'unreachable');
     return {
       text: 'Unknown',
@@ -196,6 +214,10 @@ function describeUnknown(lab: VerdictInput, unknownCells: readonly StripCell[]):
   const names = formatNames(unresponsiveCells);
   if (unresponsiveCells.some(({ quorum }) => quorum.asking))
     return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
+  const hasNoServer = ({ replicas }: DatabaseView) =>
+    replicas.every(({ kind }) => kind === 'none') && replicas.some(({ answers }) => answers);
+  if (listCellDatabases(lab, unresponsiveCells).every(hasNoServer))
+    return { text: 'Clients cannot write yet', detail: `No node has a server of ${names}`, mark: 'todo' };
   if (unresponsiveCells.some(({ quorum }) => quorum.answering > 0))
     return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
   const isStatusRefused = listCellDatabases(lab, unresponsiveCells).some(({ replicas }) =>

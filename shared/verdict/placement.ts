@@ -24,12 +24,14 @@ const goal = 'To survive the loss of any zone';
 
 /**
  * Advises on the first zone that a lab cannot lose because of where its servers are. Returns null if there is none. A
- * zone that is only needed while a server elsewhere is down gets no advice, since that takes a repair.
+ * zone that is only needed while a server elsewhere is down gets no advice, since that takes a repair. Nor does a lab
+ * in which a whole zone is down.
  */
 export function advisePlacement(lab: VerdictInput): PlacementAdvice | null {
   if (lab.concealed === true || lab.nodes.every(({ zone }) => zone === undefined)) return null;
   const zones = forecastGroupLosses(lab, 'zone');
-  const neededZones = zones.filter(({ isDown, obstacles }) => !isDown && obstacles.length > 0);
+  if (zones.some(({ isDown }) => isDown)) return null;
+  const neededZones = zones.filter(({ obstacles }) => obstacles.length > 0);
   const [first] = [adviseOnVotes, adviseOnStandbys].flatMap((advise) =>
     neededZones.flatMap((zone) => lab.databases.flatMap((database) => advise(database, zone, zones) ?? [])),
   );

@@ -1,5 +1,6 @@
 import { describeActiveNodes, describeActivity, describePromotion } from './activity-text.ts';
 import { listFailoverReadyNodes, hasStaleStandby } from './activity.ts';
+import { doClientsWrite } from './client-result.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { ReplicationTraits } from '../model/replication.ts';
@@ -56,7 +57,8 @@ export function hasAllMembers({ quorum }: StripCell): boolean {
 }
 
 /** Whether every server of a database works, even if there are too few to lose one. */
-export const isCellHealthy = (cell: StripCell): boolean => hasAllMembers(cell) && cell.quorum.impaired.length === 0;
+export const isCellHealthy = (cell: StripCell): boolean =>
+  cell.quorum.state !== 'unknown' && hasAllMembers(cell) && cell.quorum.impaired.length === 0;
 
 /** Says why servers that respond cannot vote or replicate. Empty if no server is impaired. */
 export function describeImpairedServers(cells: readonly StripCell[]): string {
@@ -76,6 +78,7 @@ export function buildStripCell(
 ): StripCell {
   const quorum = getQuorum(database);
   const { id, short, title, traits, withoutQuorum } = database;
+  const severity = isForming ? 'none' : getCellSeverity(database, quorum);
   return {
     id,
     short,
@@ -86,7 +89,7 @@ export function buildStripCell(
     statusText: describeDatabaseStatus(database, labDatabases),
     promotionText: describePromotion(database, labDatabases),
     leaderText: describeLeader(database, quorum, now),
-    severityColour: isForming ? 'none' : getCellSeverity(database, quorum),
+    severityColour: severity === 'danger' && doClientsWrite(database, labDatabases) ? 'warn' : severity,
   };
 }
 

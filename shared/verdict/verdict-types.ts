@@ -1,7 +1,8 @@
 import type { DatabaseView } from '../model/database.ts';
 import type { LabState, SnapshotPause } from '../model/lab.ts';
 import type { NetworkView } from '../model/lab-network.ts';
-import type { NodeState } from '../model/node.ts';
+import type { NodeExitReason, NodeState } from '../model/node.ts';
+import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { SeverityColour, StripCell } from './strip-cell.ts';
 
@@ -48,6 +49,10 @@ export interface VerdictInput {
   readonly nodes: readonly {
     readonly name: string;
     readonly state: NodeState;
+    /** When that state began, and how the node last exited. Missing in a LabSummary. */
+    readonly since?: Millis | null;
+    readonly exitCode?: number | null;
+    readonly ended?: NodeExitReason | null;
     readonly cut?: boolean;
     readonly auxiliary?: string;
     /** Set if clients reach the cluster through this node, e.g. a load balancer. */

@@ -58,9 +58,7 @@ describe('the verdict of a lab', () => {
     const view = lab([{ ...cut, replicas: [...cut.replicas, ...spares] }], 5);
     expect(computeVerdict(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', background: 'warn' });
     expect(computeVerdict(view, 0).databaseCells[0]?.statusText).toBe('2 of 3 voting · can lose 0');
-    expect(computeVerdict({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe(
-      'Can lose only node-4, node-5 or 4 others',
-    );
+    expect(computeVerdict({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe('Can lose any node but node-2 or node-3');
   });
 
   test('cannot lose another node', () => {

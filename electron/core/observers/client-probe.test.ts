@@ -3,7 +3,9 @@ import { linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/s
 import { KnownLinks, noLinks } from '../../../shared/verdict/known-links.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { raftRoleNames } from '../../../shared/model/replication.ts';
-import { createReplica } from '../../../shared/model/replica.ts';
+import { withReplicaOverrides } from '../../../test/fakes/shared/judged.ts';
+import { hanging } from '../../../test/fakes/shared/states.ts';
+import { createReplica, type Replica } from '../../../shared/model/replica.ts';
 import { canWriteTo } from '../../../shared/verdict/can-write.ts';
 import { probeClients, type ClientAttempt, type ClientProbe } from './client-probe.ts';
 import type { ObserverPart } from './observed-lab.ts';
@@ -68,7 +70,14 @@ function probing(
     await vi.advanceTimersByTimeAsync(ms);
     return judge(ledBy(leader, traits) as never);
   };
-  return { after, tried, part };
+  /** Like `after`, for the database with other facts about some replicas. */
+  const afterWith = async (ms: number, facts: Readonly<Record<string, Partial<Replica>>>) => {
+    const database = withReplicaOverrides(ledBy('node-1', traits) as never, facts);
+    judge(database);
+    await vi.advanceTimersByTimeAsync(ms);
+    return judge(database);
+  };
+  return { after, afterWith, tried, part };
 }
 
 test('asks each server from another node, and reports the write that worked', async () => {
@@ -205,4 +214,43 @@ test('one client with a wrong address gets a warning, and is no outage', async (
     { canWrite: true },
     ['node-3'],
   ]);
+});
+
+const noStatus = { 'node-1': hanging, 'node-2': hanging, 'node-3': hanging };
+
+test('without any status, one server that accepts a write is the result', async () => {
+  const { afterWith, part } = probing(({ node }) => node === 'node-2' || Promise.reject(refused));
+  const { database, warnings } = await afterWith(1, noStatus);
+  expect(database.clientCheck).toEqual({ from: 'node-1', address: 'tcp:node-2', works: true });
+  expect([canWriteTo(database, []), warnings, part.waiting]).toEqual([{ canWrite: true }, [], false]);
+});
+
+test('without any status, it is an outage if all servers fail, and a refusal is quoted', async () => {
+  const { afterWith } = probing(({ node }) => Promise.reject(node === 'node-3' ? refused : silent));
+  const { database, warnings } = await afterWith(4000, noStatus);
+  expect(database.outage?.why).toBe('node-3 refuses clients: the database is read-only');
+  expect(warnings).toMatchObject([{ code: 'client/refused', node: 'node-3' }]);
+});
+
+test('a server that cannot be tried may still accept writes', async () => {
+  const getAddress: ClientProbe['getAddress'] = ({ node }) => (node === 'node-1' ? null : node);
+  const { afterWith } = probing(() => Promise.reject(refused), {}, noLinks, undefined, { getAddress });
+  expect((await afterWith(4000, noStatus)).database.outage).toBeUndefined();
+});
+
+test('neither an earlier success nor one that needs no quorum replaces the status', async () => {
+  let isHung = false;
+  const { after, afterWith } = probing(() => isHung && new Promise(() => {}));
+  await after(1);
+  isHung = true;
+  expect((await afterWith(1, noStatus)).database.clientCheck).toBeUndefined();
+  const local = probing(() => {}, {}, noLinks, undefined, { succeedsWithoutQuorum: true });
+  expect((await local.afterWith(1, noStatus)).database.clientCheck).toBeUndefined();
+});
+
+test('where the product assigns the votes, clients also write through a member without one', async () => {
+  const traits = { forwardsWrites: true, assignsVotes: true };
+  const { afterWith } = probing(({ node }) => node === 'node-3' || Promise.reject(silent), traits);
+  const { database } = await afterWith(4000, { 'node-3': { kind: 'spare', votes: false } });
+  expect([database.outage, canWriteTo(database, [])]).toEqual([undefined, { canWrite: true }]);
 });

@@ -3,6 +3,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
+import { isSilent, isStatusInDoubt, listServingMembers } from '../../../shared/verdict/client-result.ts';
 import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Advice } from '../../../shared/verdict/remedy.ts';
@@ -18,6 +19,12 @@ import type { ObservedLab, ObserverPart } from './observed-lab.ts';
 const attemptTimeoutMs = 8000;
 
 /**
+ * The timeout of a fallback attempt, to which the delay of slow links is added for each of `roundTrips`. It is short,
+ * so that a single inspection has the result after it has already waited for the status.
+ */
+const fallbackTimeout = { baseMs: 3000, roundTrips: 10 };
+
+/**
  * A server, and an address by which clients reach that server. In this file, a client is named by the node that it runs
  * on.
  */
@@ -31,6 +38,8 @@ export interface ClientTarget {
   readonly clientsWithThisAddress?: readonly string[];
   /** Set if this target tests one client's own login: that client. See {@link ClientProbe.hasLoginPerClient}. */
   readonly loginOwnerNode?: string;
+  /** Set if the servers' status leaves open who accepts writes, so that a write is tried on each one that might. */
+  readonly isFallback?: true;
 }
 
 /** One attempt of a client to connect to a server. */
@@ -69,6 +78,8 @@ export interface ClientProbe {
   readonly hasLoginPerClient?: boolean;
   /** Set if the probe of another database already tries each of these logins. */
   readonly areLoginsTestedElsewhere?: boolean;
+  /** Set if `attempt` also succeeds on a server without a quorum, so that a success cannot replace its status. */
+  readonly succeedsWithoutQuorum?: boolean;
   /**
    * Opens a new connection, since an old connection outlives a changed password, rule or certificate. If the server
    * accepts writes, also tries a write without committing it. A successful attempt must leave nothing in data, indexes
@@ -113,7 +124,8 @@ interface ProbedPath {
  * - configured: a server at another address, with which some clients are configured;
  * - login: a server at its usual address, tried by one client with its own login.
  *
- * Usual and configured targets are *shared*: one client that gets through stands for all their clients.
+ * Usual and configured targets are *shared*: one client that gets through stands for all their clients. While the
+ * servers' status is in doubt, *fallback* targets replace all of these.
  */
 class ClientPaths implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
@@ -130,7 +142,9 @@ class ClientPaths implements ObserverPart {
   ) {}
 
   get waiting(): boolean {
-    return [...this.#paths.values()].some(({ isPending }) => isPending);
+    // One fallback that works is the result, whatever the others find.
+    const hasResult = [...this.#paths].some(([key, path]) => this.#targets.get(key)?.isFallback && isWorking(path));
+    return !hasResult && [...this.#paths.values()].some(({ isPending }) => isPending);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -150,7 +164,10 @@ class ClientPaths implements ObserverPart {
    */
   annotate(database: DatabaseView): ProbedDatabase {
     this.#replicas = database.replicas;
-    this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+    this.#replicaNodes = database.replicas
+      .filter(({ kind, foreign }) => kind !== 'none' && foreign !== true)
+      .map(({ node }) => node);
+    if (!this.#isClosed && database.outage === undefined && isStatusInDoubt(database)) return this.#fallBack(database);
     const allPaths = this.#updatePaths(this.#isClosed ? [] : this.#listTargets(database));
     const sharedPaths = allPaths.filter(({ target }) => !isLoginTarget(target));
     const writePath = chooseWritePath(sharedPaths, database);
@@ -172,6 +189,44 @@ class ClientPaths implements ObserverPart {
     };
   }
 
+  /**
+   * Lets clients decide what the status leaves open, by a write on each server that might accept it. One success shows
+   * that the database works. If all fail, a database in an unknown state has an outage. Any other state already says
+   * why they fail.
+   */
+  #fallBack(database: DatabaseView): ProbedDatabase {
+    const candidates = database.replicas.filter(
+      (replica) =>
+        isSilent(replica) ||
+        (replica.answers && replica.cut !== true && (replica.votes === true || replica.leads === true)),
+    );
+    const isStateUnknown = getQuorum(database).state === 'unknown';
+    const trustsSuccess = this.probe.succeedsWithoutQuorum !== true;
+    const paths = this.#updatePaths(
+      (isStateUnknown || trustsSuccess ? candidates : []).flatMap((replica): readonly ClientTarget[] => {
+        const { node } = replica;
+        const address = this.probe.getAddress(replica, /* isLeader */ true);
+        const hasClient = this.#listPreferredClients(node).length > 0;
+        return address !== null && hasClient ? [{ node, address, acceptsWrites: true, isFallback: true }] : [];
+      }),
+    );
+    const workingPath = paths.find(({ path }) => isWorking(path));
+    if (workingPath !== undefined && trustsSuccess)
+      return { database: { ...database, ...getClientCheckField(workingPath) }, warnings: [] };
+    const failures = listFailures(paths);
+    if (!isStateUnknown || failures.length < candidates.length) return { database, warnings: [] };
+    // The error of a server that refuses says more than the silence of another.
+    const failure = failures.find(({ error }) => isRefusal(error)) ?? failures[0];
+    return {
+      database: {
+        ...database,
+        ...getClientCheckField(paths.find(({ target }) => target.node === failure?.node)),
+        ...this.#getOutageField(database, failure),
+      },
+      warnings: failure === undefined ? [] : [this.#buildWarning(database, failure)],
+    };
+  }
+
   /** Returns the outage that a failure on the write path causes, unless the database already has an outage. */
   #getOutageField(database: DatabaseView, writeFailure: ClientFailure | undefined): Pick<DatabaseView, 'outage'> {
     if (writeFailure === undefined || database.outage !== undefined) return {};
@@ -179,19 +234,20 @@ class ClientPaths implements ObserverPart {
   }
 
   /**
-   * Lists the targets to probe, for the servers that are known to work: those that vote, are not cut, and are not
-   * impaired followers. There are none without a single leader or during a known outage, because clients then fail for
-   * a reason that is already shown.
+   * Lists the targets to probe, for the servers that are known to work: those that serve clients, are not cut, and are
+   * not impaired followers. There are none without a single leader or during a known outage, because clients then fail
+   * for a reason that is already shown.
    */
   #listTargets(database: DatabaseView): readonly ClientTarget[] {
-    const { state, leader, voting } = getQuorum(database);
+    const { state, leader } = getQuorum(database);
+    const servingMembers = listServingMembers(database);
     const hasTotalOutage = database.outage !== undefined && database.outage.partly !== true;
     if (state !== 'quorum' || hasTotalOutage) return [];
     return database.replicas.flatMap((replica) => {
       const { node, cut, impaired } = replica;
       const isLeader = node === leader;
       const isImpairedFollower = impaired !== undefined && !isLeader;
-      if (!voting.includes(node) || cut === true || isImpairedFollower) return [];
+      if (!servingMembers.includes(node) || cut === true || isImpairedFollower) return [];
       const address = this.probe.getAddress(replica, isLeader);
       return address === null || this.#listPreferredClients(node).length === 0
         ? []
@@ -284,12 +340,10 @@ class ClientPaths implements ObserverPart {
       listClients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
       connectFrom: (clientNode) => {
         const sockets = lab.getSockets(lab.nodes.findByName(clientNode)?.id ?? '');
-        return probe.attempt({
-          ...target,
-          clientNode,
-          sockets,
-          timeout: attemptTimeoutMs * sockets.timeoutFactor,
-        });
+        const timeoutMs = target.isFallback
+          ? fallbackTimeout.baseMs + fallbackTimeout.roundTrips * lab.links.worstDelayMs
+          : attemptTimeoutMs;
+        return probe.attempt({ ...target, clientNode, sockets, timeout: timeoutMs * sockets.timeoutFactor });
       },
       now: lab.now,
       onChange: lab.reportChange,

@@ -170,6 +170,7 @@ export function createOvsdbProbe(
     hasLoginPerClient: clients.getServerCertificatePath !== undefined,
     // The probe of the Northbound already tests these client certificates.
     areLoginsTestedElsewhere: id === 'sb',
+    succeedsWithoutQuorum: true,
     attempt: async (attempt) => {
       try {
         await attemptThrottled(attempt);
