@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { PassContext } from '../../electron/core/labs/status/pass.ts';
 import { withClientViews } from '../../electron/core/labs/status/present/client-views.ts';
 import { cleanUpIfAbandoned } from '../../electron/core/labs/reserved-names.ts';
 import { listClientNodes } from '../../electron/engines/clients.ts';
@@ -56,7 +57,11 @@ const listKilledRun = ({ recipe, containers }: (typeof killedRuns)[number]) =>
 it.each(killedRuns)('shows the client node in a lab of $recipe as 68284824 did', async (run) => {
   const resources = await listKilledRun(run);
   expect(resources).toMatchObject({ nodes: [], listingErrors: [] });
-  expect(withClientViews({} as LabView, resources, () => []).clients).toMatchObject(run.inspected);
+  const context = {
+    resources: { listing: resources },
+    observers: { clientConnections: { count: () => [] } },
+  } as unknown as PassContext;
+  expect(withClientViews({} as LabView, context).clients).toMatchObject(run.inspected);
   const application = run.containers.find(({ Config }) => Config.Labels['io.quorate.sidecar'] === 'application');
   expect(listClientNodes(resources).map((client) => `/${getApplicationContainerName(client)}`)).toEqual([
     (application ?? run.containers[0])?.Name,

@@ -8,9 +8,9 @@ import {
   isNodeDisconnected,
   readRequestOrGuess,
   deriveLabState,
-  listOutOfMemoryWarnings,
   getEngineTarget,
 } from './lab-view.ts';
+import { listOutOfMemoryWarnings } from './status/collect/engine-warnings.ts';
 import type { LabWatch } from './lab-watch.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 import { findEngineInterruption } from './engine-interruptions.ts';

@@ -14,7 +14,7 @@ import { withTimeoutFactor } from './found-links.ts';
 import type { LabResources } from './lab-resources.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 import type { FlightRecorder } from './recorder.ts';
-import { SnapshotMask, type SnapshotInProgress } from './status/excuses/snapshot.ts';
+import { SnapshotWatch, type SnapshotInProgress } from './status/excuses/snapshot.ts';
 import { StartRoles } from './start-roles.ts';
 import { StoredMemberships } from './stored-memberships.ts';
 import { UsagePoll } from './usage-poll.ts';
@@ -55,8 +55,8 @@ export class LabObservers {
   readonly startRoles: StartRoles | null;
   /** Finds out which absent servers no longer belong to their cluster. Null if the recipe cannot tell. */
   readonly storedMemberships: StoredMemberships | null;
-  /** Hides the outage that taking a snapshot causes. */
-  readonly snapshotMask: SnapshotMask | null;
+  /** Finds out whether a snapshot has paused the nodes. */
+  readonly snapshotWatch: SnapshotWatch | null;
   /** Keeps repairs that have just failed from being offered again. */
   readonly failedRepairs: FailedRepairs | null;
   /** Finds what is new in the logs and files of the nodes. */
@@ -98,10 +98,10 @@ export class LabObservers {
             now,
             onChange,
           );
-    this.snapshotMask =
+    this.snapshotWatch =
       findSnapshotInProgress === undefined
         ? null
-        : new SnapshotMask({
+        : new SnapshotWatch({
             findSnapshot: () => findSnapshotInProgress(lab),
             onChange,
             onStartOrEnd: this.#recordSnapshot.bind(this),
@@ -131,7 +131,7 @@ export class LabObservers {
   followNodes({ needsUsage }: { readonly needsUsage: boolean }): void {
     const { listing, nodes, links } = this.resources;
     const { engine, now } = this.dependencies;
-    this.snapshotMask?.updateNodes(listing.nodes);
+    this.snapshotWatch?.updateNodes(listing.nodes);
     if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange: this.onChange });
     this.usagePoll?.setNodes(listing.nodes);
     this.#followClients();
@@ -169,7 +169,7 @@ export class LabObservers {
       this.usagePoll,
       this.clientConnections,
       this.storedMemberships,
-      this.snapshotMask,
+      this.snapshotWatch,
       this.failedRepairs,
       this.evidence,
       this.openRunWatch,

@@ -3,21 +3,16 @@ import type { NetworkView } from '../../../shared/model/lab-network.ts';
 import type { LabState, LabView } from '../../../shared/model/lab.ts';
 import type { NodeUsage, NodeView } from '../../../shared/model/node.ts';
 import type { Millis, Observed } from '../../../shared/model/observed.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
 import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { formatList, plural } from '../../../shared/text/sentences.ts';
-import { hasFaultDuringDeploy } from '../../../shared/verdict/half-formed.ts';
 import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
-import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
 import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
-import { suggestMoreMemory } from '../../engines/nodes/out-of-memory.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import type { FoundResources, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found-resources.ts';
 import { getAuxiliaryRole, getLabelledZone, hasServerBase, labelKeys } from '../../engines/labels.ts';
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
-import { findMemberNodes, listNonMemberWarnings, findNonMembers } from './member-nodes.ts';
+import { findMemberNodes, findNonMembers } from './member-nodes.ts';
 import { parseRequestLabel } from './read-lab-request.ts';
 import { toZoneField } from '../../../shared/model/zone-layout.ts';
 
@@ -43,8 +38,6 @@ export interface LabViewInput {
   readonly observations: Observations | null;
   /** The link faults of the lab's networks. */
   readonly links?: KnownLinks;
-  /** Nodes that were members at some time. */
-  readonly currentAndFormerMembers?: ReadonlySet<string>;
   readonly usage: ReadonlyMap<string, NodeUsage>;
   readonly exitTracker: NodeExitTracker;
   readonly now: Millis;
@@ -53,9 +46,8 @@ export interface LabViewInput {
 const notObserved: Observed = { source: '', observedAt: null, answers: false };
 
 /**
- * Builds the view of a lab that all screens and commands show. It combines the engine's containers and networks with
- * what the product's observer has reported. It then drops the warnings about intended states, and adds the connection
- * instructions and the warnings about link faults.
+ * Builds the view of a lab from the engine's containers and networks, and from what the product's observer has
+ * reported. It has no warnings yet: `status/passes.ts` adds them.
  */
 export function buildLabView(input: LabViewInput): LabView {
   const { lab, resources, request, observations, runId, now, links: linkFaults = noLinks } = input;
@@ -84,53 +76,12 @@ export function buildLabView(input: LabViewInput): LabView {
     },
     entities: observations?.entities ?? null,
     ...(observations?.config === undefined ? {} : { config: observations.config }),
-    warnings: [
-      ...listOutOfMemoryWarnings(resources.nodes, input.exitTracker),
-      ...listKilledProgramWarnings(resources.nodes, input.exitTracker, now),
-      ...listHostWarnings(resources.nodes),
-      ...(observations === null ? [] : listNonMemberWarnings(lab, resources.nodes, observations, now)),
-      ...(observations?.warnings ?? []),
-    ].filter((warning) => !isIntended(warning, input, nonMembers)),
+    warnings: [],
     at: now,
     ...(engineTarget === undefined ? {} : { place: engineTarget.name, cli: engineTarget.cli }),
   };
   const connections = observations === null ? [] : listLabConnections(input.connections ?? [], view);
-  // During a deploy, a missing quorum is normal unless something has really failed, e.g. a node is down. A new voter
-  // counts towards the quorum before it can vote, and the nodes' first responses arrive in any order.
-  const isNoQuorumExpected = input.isDeploy === true && !hasFaultDuringDeploy(view);
-  const warnings = view.warnings.filter(({ code }) => !(isNoQuorumExpected && code === 'database/no-quorum'));
-  return {
-    ...view,
-    ...(connections.length === 0 ? {} : { connections }),
-    warnings: withLinkWarnings({ ...view, warnings }, linkFaults),
-  };
-}
-
-/**
- * Whether a warning is about a part of the set-up that is not finished yet: it says so itself (`unfinished`), or it
- * arises while nodes are still joining.
- */
-export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
-  unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
-
-/**
- * Whether a warning describes an intended state: a cluster that a run or the user is still forming, or a node that the
- * user has taken out of the cluster.
- */
-function isIntended(
-  warning: Warning,
-  { runId, formsCluster, currentAndFormerMembers }: LabViewInput,
-  nonMembers: ReadonlySet<string>,
-): boolean {
-  const isRunInProgress = runId !== null;
-  if (isRunInProgress) return isAboutSetUp(warning);
-  const { code, node = '', unfinished } = warning;
-  // A former member has been removed on purpose.
-  if (code === 'node/not-a-member') return !formsCluster || currentAndFormerMembers?.has(node) === true;
-  // While the user is still joining nodes by hand, the number of voters is not final.
-  if (code === 'database/even-voters') return !formsCluster && nonMembers.size > 0;
-  // A missing step of the set-up is intended if the user forms the cluster by hand.
-  return unfinished === true && !formsCluster;
+  return connections.length === 0 ? view : { ...view, connections };
 }
 
 /** Returns the engine target on which a lab runs. Undefined unless several engines are in use. */
@@ -250,51 +201,6 @@ function buildNetworkView(
 ): NetworkView {
   const role = labels[labelKeys.role] ?? '';
   return { name, id, role, title: titles.get(role) ?? role, subnet, ...(links === undefined ? {} : { links }) };
-}
-
-/** Returns a warning for each node that was killed for lack of memory. */
-export function listOutOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: NodeExitTracker): readonly Warning[] {
-  return nodes
-    .filter((node) => node.state === 'stopped' && exitTracker.getExitReason(node.id) === 'out of memory')
-    .map(({ node, memoryMiB }) => ({
-      code: 'node/out-of-memory',
-      message: `${node} was killed because it used up its ${memoryMiB} MiB of memory.`,
-      fix: suggestMoreMemory(memoryMiB),
-      node,
-    }));
-}
-
-/**
- * Returns a warning for each running node in which a program was recently killed for lack of memory. The node's
- * supervisor restarts a killed server at once, so nothing else would show why the server was down.
- */
-function listKilledProgramWarnings(
-  nodes: readonly FoundNode[],
-  exitTracker: NodeExitTracker,
-  now: Millis,
-): readonly Warning[] {
-  const wasKilledWithinMinute = (id: string) => now - (exitTracker.getLastOomKillTime(id) ?? -Infinity) < 60_000;
-  return nodes
-    .filter(({ id, state }) => state === 'running' && wasKilledWithinMinute(id))
-    .map(({ node, memoryMiB }) => ({
-      code: 'node/out-of-memory',
-      message: `A program on ${node} was killed within the last minute, because the node used up its ${memoryMiB} MiB of memory.`,
-      fix: suggestMoreMemory(memoryMiB),
-      node,
-    }));
-}
-
-/** Returns a warning for each host that does not respond. Nothing is known about its nodes. */
-export function listHostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
-  const unreachableNodes = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
-  return [...new Set(unreachableNodes.map(({ host }) => host))].map((host) => {
-    const names = unreachableNodes.filter((node) => node.host === host).map(({ node }) => node);
-    return {
-      code: 'host/away',
-      message: `${host} does not respond. ${formatList(names)} ${plural(names.length, 'is', 'are')} on this host and may still run.`,
-      fix: `When ${host} is back, its nodes are shown again.`,
-    };
-  });
 }
 
 /**

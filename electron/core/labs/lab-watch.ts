@@ -242,7 +242,7 @@ export class LabWatch {
 
   /** True while it is unknown whether a snapshot or a fault has paused a node. No view is sent during that time. */
   get #isSnapshotStateUnknown(): boolean {
-    return this.#observers?.snapshotMask?.isPauseCauseKnown === false;
+    return this.#observers?.snapshotWatch?.isPauseCauseKnown === false;
   }
 
   #scheduleView(): void {

@@ -3,7 +3,13 @@ import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
 import { buildOtherProcessWarning } from './status/excuses/node-work.ts';
 import { buildProofWarning } from '../../features/trials/trial-hooks.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabObservers } from './lab-observers.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
+import { withOpenRun } from './status/collect/open-run.ts';
+
+const annotate = (openRunWatch: OpenRunWatch, view: LabView) =>
+  withOpenRun(view, { observers: { openRunWatch } as LabObservers });
 
 afterEach(() => {
   vi.useRealTimers();
@@ -17,7 +23,7 @@ it('follows a proof of another process to its end, and then asks no more', async
   const watch = new OpenRunWatch(ask, () => undefined);
   const view = labView({ nodes: 3, fate: { 2: 'killed' } });
   const shown = () => {
-    const marked = watch.annotateView({ ...view, warnings: [] });
+    const marked = annotate(watch, { ...view, warnings: [] });
     return [
       marked.state,
       marked.warnings.map(({ code }) => code).join(),
@@ -44,17 +50,13 @@ it('advises no repair while another process sets a lab up, but keeps its faults'
   onTestFinished(() => watch.close());
   watch.poll();
   await expect.poll(() => watch.settled).toBe(true);
-  const warnings = [
-    { code: 'node/unfinished', message: '', remedies: [{ do: 'finish' }], unfinished: true },
-    { code: 'database/even-voters', message: '' },
-    { code: 'node/out-of-memory', message: '' },
-  ] as const;
+  const warnings = [{ code: 'node/out-of-memory', message: '' }] as const;
   const view = { ...labView({ nodes: 3, fate: { 2: 'killed' } }), warnings };
-  const marked = watch.annotateView({ ...view, state: 'incomplete' });
+  const marked = annotate(watch, { ...view, state: 'incomplete' });
   expect([marked.state, marked.warnings.map(({ code }) => code), listRepairs(marked, [])]).toEqual([
     'incomplete',
     ['change/running', 'node/out-of-memory'],
     [],
   ]);
-  expect(watch.annotateView(view).warnings).toEqual(warnings);
+  expect(annotate(watch, view).warnings).toEqual(warnings);
 });

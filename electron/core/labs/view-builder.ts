@@ -1,29 +1,21 @@
 import { channel } from 'node:diagnostics_channel';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { withRootCauses } from '../../../shared/verdict/root-causes.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Suspension } from '../../lib/suspensions.ts';
-import { deriveLabSubnets } from '../../engines/subnets.ts';
-import { withoutUnrelatedQuotes } from '../evidence/logs/unrelated-quotes.ts';
 import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
-import { withClientViews } from './status/present/client-views.ts';
 import { FormerMembers } from './former-members.ts';
-import { withoutHarmfulErasure } from './status/explain/harmful-erasure.ts';
-import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
-import { InterruptionMask } from './status/excuses/interruptions.ts';
 import type { LabObserverDependencies, LabObservers } from './lab-observers.ts';
 import type { LabResources } from './lab-resources.ts';
 import { buildLabView } from './lab-view.ts';
-import { addLostContainerWarnings } from './status/collect/lost-containers.ts';
-import { withMissingWarnings } from './status/explain/missing-warnings.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
-import { RecoveringNodes } from './status/excuses/recovery.ts';
-import { withReplacementAdvice } from './status/explain/replacement-advice.ts';
-import { withStaleMembershipWarnings } from './status/explain/stale-membership.ts';
+import type { Excuse } from './status/excuses/excuse.ts';
+import { Interruptions } from './status/excuses/interruptions.ts';
+import { Recovery } from './status/excuses/recovery.ts';
 import { StartAfterRestart } from './status/excuses/start-after-restart.ts';
+import { runPasses } from './status/passes.ts';
 
 /** A view, and what it was made from. */
 export interface ViewSources {
@@ -57,11 +49,11 @@ export class LabViewBuilder {
   /** Remembers which nodes have been members. If such a node is no member now, it was removed on purpose. */
   #formerMembers = new FormerMembers();
   /** Remembers the faults that have just ended, to explain the warnings that outlast them. */
-  #recoveringNodes = new RecoveringNodes();
+  #recovery = new Recovery();
   /** Keeps the error texts that warnings quote from changing with each poll. */
   readonly #quotes = new QuoteStabiliser();
   /** Names sleep, overload or a restart of the engine in place of the faults that they seem to be. */
-  #interruptions: InterruptionMask;
+  #interruptions: Interruptions;
   readonly #start: StartAfterRestart;
 
   /** @param onChange called when the next view would differ although no source has changed, e.g. after a timeout */
@@ -72,7 +64,7 @@ export class LabViewBuilder {
   ) {
     this.#debouncer = new ProblemDebouncer(onChange);
     this.#start = new StartAfterRestart(dependencies.now, onChange);
-    this.#interruptions = new InterruptionMask(dependencies.engine, dependencies.now, this.#start, onChange);
+    this.#interruptions = new Interruptions(dependencies.engine, dependencies.now, this.#start, onChange);
   }
 
   /** Whether a warning was left out of the last view, but may still appear. */
@@ -86,15 +78,16 @@ export class LabViewBuilder {
   }
 
   /**
-   * Builds the current view from the engine's listing and the observations, and then adjusts its warnings. Returns null
+   * Builds the current view from the engine's listing and the observations, and then adds its warnings. Returns null
    * if the lab has no containers or networks.
    */
   build({ observers, runId, isDeploy }: ViewContext, observations: Observations | null): LabView | null {
     const { lab, exitTracker, now } = this.dependencies;
     if (this.resources.isEmpty) return null;
-    const { listing, nodes, links, request, recipe } = this.resources;
+    const { resources } = this;
+    const { listing, nodes, links, request, recipe } = resources;
     const networks = recipe?.networks(request) ?? [];
-    const baseView = buildLabView({
+    const plainView = buildLabView({
       lab,
       resources: { ...listing, nodes },
       request,
@@ -107,28 +100,28 @@ export class LabViewBuilder {
       isDeploy,
       observations,
       links,
-      currentAndFormerMembers: this.#formerMembers.update(observations, runId !== null),
       usage: observers?.usagePoll?.usage ?? new Map(),
       exitTracker,
       now: now(),
     });
-    const withOpenRunWarning = observers?.openRunWatch?.annotateView(baseView) ?? baseView;
-    const view = this.#recoveringNodes.explainWarnings(withoutUnrelatedQuotes(withOpenRunWarning));
-    const networkRoles = networks.map(({ role }) => role);
-    // The warning about a deleted container offers to create it again. That needs the lab's subnets, and the node's
-    // data in volumes. Only recipes with `upgrade` store their data there.
-    const canRecreateContainers = recipe?.upgrade !== undefined;
-    const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
-    const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
-    const withInterfaces = observers?.evidence?.withInterfaceWarnings(withContainerWarnings) ?? withContainerWarnings;
-    const processedView = this.#postProcess(withInterfaces, observers);
-    const withEvidence =
-      observers?.evidence?.annotateView(processedView, listing.nodes, observers.settled) ?? processedView;
-    const finalView = withClientViews(withRootCauses(withEvidence), listing, (client) =>
-      observers?.clientConnections?.count(client),
+    const context = {
+      resources,
+      actions: recipe?.info.actions ?? [],
+      observers,
+      observations,
+      exitTracker,
+      isDeploy,
+      currentAndFormerMembers: this.#formerMembers.update(observations, runId !== null),
+      listExcuses: (view: LabView) => this.#listExcuses(view, observers),
+    };
+    // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
+    const view = this.#debouncer.runRound(
+      plainView.at,
+      (hasPersisted) => runPasses(plainView, { ...context, hasPersisted }),
+      { hasAllData: observers?.productObserver.isSettled() === true },
     );
-    viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
-    return finalView;
+    viewChannel.publish({ view, found: listing, observations } satisfies ViewSources);
+    return view;
   }
 
   /**
@@ -156,7 +149,7 @@ export class LabViewBuilder {
     this.#start.handleListing(this.resources.listing);
   }
 
-  /** Masks the views from now on, until the lab is as it was before the sleep. */
+  /** Excuses the views from now on, until the lab is as it was before the sleep. */
   handleSleep(sleep: Suspension): void {
     this.#interruptions.handleSleep(sleep);
   }
@@ -171,7 +164,7 @@ export class LabViewBuilder {
   endObservation(): void {
     this.resetDebouncer();
     this.#interruptions.close();
-    this.#interruptions = new InterruptionMask(
+    this.#interruptions = new Interruptions(
       this.dependencies.engine,
       this.dependencies.now,
       this.#start,
@@ -184,32 +177,18 @@ export class LabViewBuilder {
     this.#start.end();
     this.#initialOutages = new InitialOutageTracker();
     this.#formerMembers = new FormerMembers();
-    this.#recoveringNodes = new RecoveringNodes();
+    this.#recovery = new Recovery();
   }
 
-  /**
-   * Applies the post-processing that all recipes share. It adds the general warnings that the product has not given,
-   * stops offering repairs that could erase the newest data or have failed, and hides the effects of a snapshot or an
-   * interruption.
-   */
-  #postProcess(productView: LabView, observers: LabObservers | null): LabView {
-    const view = this.resources.recipe?.info.canResize === true ? withReplacementAdvice(productView) : productView;
-    const isProductSettled = observers?.productObserver.isSettled() === true;
-    const actions = this.resources.recipe?.info.actions ?? [];
-    // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
-    const withWarnings = this.#debouncer.runRound(
-      view.at,
-      (hasPersisted) => {
-        const checkedView = withStaleMembershipWarnings(withInconsistencyWarnings(view, hasPersisted), actions);
-        return withMissingWarnings(withoutHarmfulErasure(checkedView, actions), actions, hasPersisted);
-      },
-      {
-        hasAllData: isProductSettled,
-      },
-    );
-    const withoutFailedRepairs = observers?.failedRepairs?.withoutFailedRepairs(withWarnings) ?? withWarnings;
-    const withoutSnapshot =
-      observers?.snapshotMask?.maskView(withoutFailedRepairs, isProductSettled) ?? withoutFailedRepairs;
-    return this.#interruptions.maskView(withoutSnapshot, this.resources.listing, observers?.settled ?? true);
+  /** A snapshot excuses the whole lab, and its pause is no fault from which the nodes would have to recover. */
+  #listExcuses(view: LabView, observers: LabObservers | null): readonly Excuse[] {
+    const { listing } = this.resources;
+    const { productObserver, snapshotWatch, settled = true } = observers ?? {};
+    const snapshot = snapshotWatch?.findExcuse(view, productObserver?.isSettled() === true) ?? null;
+    if (snapshot !== null) return [snapshot];
+    const isCertain = view.observed && settled && productObserver?.awaitsWarnings?.() !== true;
+    const recovery =
+      snapshotWatch?.isPauseCauseKnown === false ? null : this.#recovery.findExcuse(view, listing.nodes, isCertain);
+    return [recovery, this.#interruptions.findExcuse(view, listing, settled)].filter((excuse) => excuse !== null);
   }
 }

@@ -3,6 +3,7 @@ import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { NodeExitTracker } from '../../../electron/core/labs/node-exit-tracker.ts';
 import { buildKnownLinks } from '../../../electron/core/labs/found-links.ts';
 import { buildLabView } from '../../../electron/core/labs/lab-view.ts';
+import { listObservedWarnings } from '../../../electron/core/labs/status/collect/observed-warnings.ts';
 import type { Observer } from '../../../electron/core/observers/observer.ts';
 import { readRecipeFile } from '../../../electron/core/recipe-folders/format/read-recipe-file.ts';
 import type { RecipeFile } from '../../../electron/core/recipe-folders/format/recipe-file.ts';
@@ -13,6 +14,7 @@ import { emptyLab } from '../../../electron/core/runs/read-lab.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
+import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { recipeText, formatProblemLines } from '../recipe-text.ts';
 import { fakeStatusShell } from './status-shell.ts';
@@ -144,7 +146,8 @@ export class StatusLab {
     const { links } = this;
     const found =
       links.length === 0 ? listed : { ...listed, networks: listed.networks.map((one) => ({ ...one, links })) };
-    const view = buildLabView({
+    const observations = this.observer.current();
+    const plainView = buildLabView({
       lab: 'a',
       resources: found,
       request: this.request,
@@ -152,13 +155,26 @@ export class StatusLab {
       networkTitles: new Map(),
       formsCluster: this.recipe.formsCluster?.(this.request) ?? true,
       runId: null,
-      observations: this.observer.current(),
+      observations,
       links: buildKnownLinks(found),
       usage: new Map(),
       exitTracker: new NodeExitTracker(),
       now: Date.now(),
     });
-    return { ...this.empty, resources: found, view };
+    const resources = { listing: found, links: buildKnownLinks(found), recipe: this.recipe, request: this.request };
+    const context = {
+      resources,
+      observers: null,
+      observations,
+      isDeploy: false,
+      currentAndFormerMembers: new Set<string>(),
+    };
+    const warned = { ...plainView, warnings: listObservedWarnings(plainView, context) };
+    return {
+      ...this.empty,
+      resources: found,
+      view: { ...warned, warnings: withLinkWarnings(warned, resources.links) },
+    };
   }
 
   close(): void {

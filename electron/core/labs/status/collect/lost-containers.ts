@@ -3,11 +3,24 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { FoundResources } from '../../../../engines/found-resources.ts';
 import type { LabSubnets } from '../../../../engines/subnets.ts';
 import { hasContainer, withNodeNames } from '../../members-without-container.ts';
+import { deriveLabSubnets } from '../../../../engines/subnets.ts';
+import type { PassContext } from '../pass.ts';
+
+/**
+ * Runs {@link addLostContainerWarnings} if a container can be created again. That needs the lab's subnets, and the
+ * node's data in volumes. Only recipes with `upgrade` store their data there.
+ */
+export function withLostContainers(view: LabView, { resources }: PassContext): LabView {
+  const { listing, recipe, request } = resources;
+  if (recipe?.upgrade === undefined) return view;
+  const roles = recipe.networks(request).map(({ role }) => role);
+  const subnets = deriveLabSubnets(listing, roles);
+  return subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
+}
 
 /**
  * Adds a warning for each member without a container, and marks the lab as incomplete. This happens if an upgrade is
- * interrupted between removing a container and creating the next one, or if a user removes one by hand. Call it only
- * for recipes that store the data of their nodes in volumes.
+ * interrupted between removing a container and creating the next one, or if a user removes one by hand.
  */
 export function addLostContainerWarnings(view: LabView, resources: FoundResources, subnets: LabSubnets): LabView {
   const isRunInProgress = view.runId !== null;

@@ -7,7 +7,7 @@ import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { describeSuspension, type Suspension } from '../../../../lib/suspensions.ts';
 import { findEngineInterruption } from '../../engine-interruptions.ts';
 import { OverloadCheck } from './overload-check.ts';
-import { fingerprintFaults, hasRecovered } from './snapshot.ts';
+import { hasNewFault, hasRecovered, wasThereBefore, type Excuse } from './excuse.ts';
 import type { StartAfterRestart } from './start-after-restart.ts';
 
 /** The times that count from the moment of waking up. */
@@ -20,9 +20,6 @@ const afterWakingMs = {
   notice: 60_000,
 };
 
-/** Matches the codes of the warnings that no interruption can cause: injected faults, lack of memory, open runs. */
-const independentCodePattern = /^(?:link|disk|host)\/|^node\/out-of-memory$|\/(?:interrupted|running)$/;
-
 interface Waking {
   readonly sleep: Suspension;
   /** The last complete view before the sleep, or null if there is none. */
@@ -31,11 +28,11 @@ interface Waking {
 }
 
 /**
- * Replaces the consequences of an interruption in a lab's views by one warning that names it. In order of precedence,
+ * Excuses the consequences of an interruption by one warning that names it. In order of precedence,
  * the interruptions are: the engine is away or was restarted, the lab is starting after that, the computer has just
  * woken up, and it is overloaded.
  */
-export class InterruptionMask {
+export class Interruptions {
   readonly #overload: OverloadCheck;
   #lastCompleteView: LabView | null = null;
   #waking: Waking | null = null;
@@ -53,7 +50,7 @@ export class InterruptionMask {
   }
 
   /**
-   * Whether the last view's warnings are worth waiting for: they may be masked only for the moment, or soon will be.
+   * Whether the last view's warnings are worth waiting for: they may be excused only for the moment, or soon will be.
    */
   get isWaiting(): boolean {
     return this.#isTransient || this.#isCausePending;
@@ -64,7 +61,7 @@ export class InterruptionMask {
     return this.#isCausePending;
   }
 
-  /** Masks the views from now on, until the lab is as it was before the sleep. */
+  /** Excuses the views from now on, until the lab is as it was before the sleep. */
   handleSleep(sleep: Suspension): void {
     this.#waking = { sleep, before: this.#lastCompleteView, hasEnded: false };
     for (const stop of this.#stopTimers) stop();
@@ -72,38 +69,35 @@ export class InterruptionMask {
   }
 
   /** @param isSettled whether every source has responded or timed out */
-  maskView(view: LabView, listing: FoundResources, isSettled: boolean): LabView {
+  findExcuse(view: LabView, listing: FoundResources, isSettled: boolean): Excuse | null {
     this.#isTransient = this.#isCausePending = false;
     // A run explains what happens meanwhile, and its waits need to see everything.
-    if (view.runId !== null || view.saving !== undefined) return view;
+    if (view.runId !== null) return null;
     const engineWarning = findEngineInterruption(listing);
-    if (engineWarning !== null) return withOnlyWarning(withStoppedNodes(view, engineWarning), engineWarning, []);
-    if (!view.observed) return view;
-    const startWarning = this.start.findWarning(view, isSettled);
-    if (startWarning !== null) {
-      this.#isTransient = true;
-      return withOnlyWarning(withPendingPolls(withStoppedNodes(view, startWarning)), startWarning, []);
-    }
+    if (engineWarning !== null) return { announce: (shown) => withNotice(shown, engineWarning) };
+    if (!view.observed) return null;
     const waking = this.#waking;
-    if (waking !== null && this.#isRecovering(waking, view, isSettled)) {
-      const message = `${describeSuspension(waking.sleep)}. Quorate is waiting for the servers to find each other again.`;
+    const sleepText = waking === null ? '' : describeSuspension(waking.sleep);
+    const startWarning = this.start.findWarning(view, isSettled);
+    const isWaking = startWarning === null && waking !== null && this.#isRecovering(waking, view, isSettled);
+    const notice: Warning | null = isWaking
+      ? {
+          code: 'computer/waking',
+          message: `${sleepText}. Quorate is waiting for the servers to find each other again.`,
+        }
+      : (startWarning ?? this.#overload.findWarning(view, listing.nodes));
+    if (notice !== null) {
       this.#isTransient = true;
-      return withOnlyWarning(
-        withPendingPolls(view),
-        { code: 'computer/waking', message },
-        waking.before?.warnings ?? [],
-      );
-    }
-    const overloadWarning = this.#overload.findWarning(view, listing.nodes);
-    if (overloadWarning !== null) {
-      this.#isTransient = true;
-      return withOnlyWarning(withPendingPolls(view), overloadWarning, []);
+      return {
+        announce: (shown) => withPendingPolls(withNotice(shown, notice)),
+        explains: (warning) => !isWaking || !wasThereBefore(warning, waking.before),
+      };
     }
     this.#isCausePending = this.#overload.isUndecided;
     if (isSettled && !this.#isCausePending) this.#lastCompleteView = view;
-    if (waking === null || view.at - waking.sleep.to >= afterWakingMs.notice) return view;
-    const message = `${describeSuspension(waking.sleep)}. Nothing was observed meanwhile, and that time counts as no outage.`;
-    return { ...view, warnings: [...view.warnings, { code: 'computer/slept', message }] };
+    if (waking === null || view.at - waking.sleep.to >= afterWakingMs.notice) return null;
+    const message = `${sleepText}. Nothing was observed meanwhile, and that time counts as no outage.`;
+    return { announce: (shown) => withNotice(shown, { code: 'computer/slept', message }), explains: () => false };
   }
 
   close(): void {
@@ -115,24 +109,12 @@ export class InterruptionMask {
   #isRecovering(waking: Waking, view: LabView, isSettled: boolean): boolean {
     const { sleep, before } = waking;
     const awakeMs = view.at - sleep.to;
-    // A split brain loses data with each second, and sleep neither stops nodes nor cuts links.
-    const hasOtherCause =
-      view.warnings.some(({ code }) => code === 'database/split') ||
-      (before !== null && fingerprintFaults(before) !== fingerprintFaults(view));
-    waking.hasEnded ||= hasOtherCause || awakeMs >= afterWakingMs.recoveryTimeout;
+    waking.hasEnded ||= hasNewFault(before, view) || awakeMs >= afterWakingMs.recoveryTimeout;
     if (waking.hasEnded) return false;
     const isRecovered = isSettled && hasRecovered(before, view);
     waking.hasEnded = isRecovered && awakeMs >= afterWakingMs.unsteady;
     return !isRecovered;
   }
-}
-
-/** Drops the warnings that an interruption may have caused, unless they were there before it, and adds its own. */
-function withOnlyWarning(view: LabView, notice: Warning, earlierWarnings: readonly Warning[]): LabView {
-  const isIndependent = ({ code, node }: Warning) =>
-    independentCodePattern.test(code) ||
-    earlierWarnings.some((earlier) => earlier.code === code && earlier.node === node);
-  return { ...view, warnings: [...view.warnings.filter(isIndependent), notice] };
 }
 
 /** Shows the polls that have timed out as if they were still waiting for their first response. */
@@ -148,10 +130,10 @@ function withPendingPolls(view: LabView): LabView {
   };
 }
 
-/** Marks the nodes that the engine has stopped as such. Its last events before a shutdown look like a kill. */
-function withStoppedNodes(view: LabView, { stoppedNodes = [] }: Warning): LabView {
+/** Adds a notice, and marks the nodes that the engine has stopped as such. Its last events look like a kill. */
+function withNotice(view: LabView, notice: Warning): LabView {
   const nodes = view.nodes.map((node) =>
-    stoppedNodes.includes(node.name) ? { ...node, ended: 'stopped' as const } : node,
+    notice.stoppedNodes?.includes(node.name) === true ? { ...node, ended: 'stopped' as const } : node,
   );
-  return { ...view, nodes };
+  return { ...view, nodes, warnings: [...view.warnings, notice] };
 }

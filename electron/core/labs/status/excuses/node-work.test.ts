@@ -19,7 +19,11 @@ const upgrading = threeNodeLab(
     warnings: [
       { code: 'lab/at-risk', message: 'The quorum needs every vote.' },
       { code: 'node/away', message: 'node-3 is down.', node: 'node-3' },
-      { code: 'tunnel/down', message: 'The tunnel between node-1 and node-3 is down.' },
+      {
+        code: 'tunnel/down',
+        message: 'The tunnel between node-1 and node-3 is down.',
+        path: { nodes: ['node-1', 'node-3'] },
+      },
     ],
   },
   { 'node-3': { state: 'stopped' } },

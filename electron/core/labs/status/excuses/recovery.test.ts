@@ -6,7 +6,17 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import { buildViewWithLinkFaults, linkFaultBetween, partitionFaults } from '../../../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
 import { adviseUnknownCause } from '../../../recipes/causes.ts';
-import { RecoveringNodes } from './recovery.ts';
+import { applyExcuse } from './excuse.ts';
+import { Recovery } from './recovery.ts';
+
+class RecoveringNodes {
+  readonly #recovery = new Recovery();
+
+  explainWarnings(view: LabView, isCertain = true): LabView {
+    const excuse = this.#recovery.findExcuse(view, [], isCertain);
+    return excuse === null ? view : applyExcuse(view, excuse);
+  }
+}
 
 const healthy = [cluster(['up', 'up', 'up', 'up', 'up'])];
 const degraded = [cluster(['up', 'up', 'up', 'silent', 'silent'])];
@@ -52,11 +62,11 @@ function afterKill(): RecoveringNodes {
 
 it('knows the cause of what a healed link leaves behind, but not forever', () => {
   const nodes = new RecoveringNodes();
-  const warnings = ['node-2', 'node-3'].map(unreachable);
+  const warnings = ['node-2', 'node-4'].map(unreachable);
   const fixesAt = (ms: number) =>
     nodes.explainWarnings(viewAt(ms, warnings, {}, healthy)).warnings.map(({ fix }) => fix);
   const cut = nodes.explainWarnings({
-    ...buildViewWithLinkFaults(healthy, linkFaultBetween(1, 2)),
+    ...buildViewWithLinkFaults(healthy, linkFaultBetween(2, 3)),
     warnings,
     at: start,
   });
@@ -94,7 +104,13 @@ it('counts from the return of a node, even if the lab was not observed until the
 it('excuses neither a crash nor a known cause', () => {
   const warnings: Warning[] = [
     { ...stopped('node-4'), code: 'replica/crashing' },
-    { code: 'status/stopped', message: '', fix: 'Its configuration has a mistake.', node: 'node-5' },
+    {
+      code: 'status/stopped',
+      message: '',
+      fix: 'Its configuration has a mistake.',
+      quote: { node: 'node-5', text: 'bad key', log: { file: 'db', at: 0 } },
+      node: 'node-5',
+    },
   ];
   const view = afterKill().explainWarnings(viewAt(5000, warnings, { since: start }));
   expect([view.warnings, getTitle(view)]).toEqual([warnings, '2 faults at once']);
@@ -107,4 +123,24 @@ it('takes a failure for a new fault once the lab has been healthy again', () => 
       stopped('node-4'),
     ]);
   }
+});
+
+it('keeps a lab complete while a returned node does not look like a member yet, but not forever', () => {
+  const nodes = afterKill();
+  const at = (ms: number) =>
+    nodes.explainWarnings({ ...viewAt(ms, [], { since: start, unfinished: true }), state: 'incomplete' });
+  expect(at(5000)).toMatchObject({ state: 'complete', recovering: [{ node: 'node-4' }, { node: 'node-5' }] });
+  expect(at(61_000).state).toBe('incomplete');
+});
+
+it('does not take a lab for recovered while a warning may still follow', () => {
+  const nodes = afterKill();
+  nodes.explainWarnings(viewAt(2000, [], { since: start }, healthy), false);
+  const view = nodes.explainWarnings(viewAt(9000, [stopped('node-4')], { since: start }));
+  expect(view.warnings[0]?.recoversFrom).toBe('start');
+});
+
+it('does not excuse the fault of another node', () => {
+  const warnings = [stopped('node-1')];
+  expect(afterKill().explainWarnings(viewAt(5000, warnings, { since: start })).warnings).toEqual(warnings);
 });

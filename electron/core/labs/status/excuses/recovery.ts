@@ -1,90 +1,147 @@
-import type { LabView } from '../../../../../shared/model/lab.ts';
+import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
+import type { LabState, LabView, RecoveringNode } from '../../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import type { RecoveryCause, Warning } from '../../../../../shared/model/warning.ts';
+import { listSubjects, type RecoveryCause, type Warning } from '../../../../../shared/model/warning.ts';
 import { omitKeys } from '../../../../../shared/omit-keys.ts';
 import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
 import { isServerDownWarning } from '../../../../../shared/verdict/warning-kinds.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import type { Excuse } from './excuse.ts';
 
-/**
- * How long servers can take to reconnect after a link is healed, even if the lab seems healthy in between. TCP backs
- * off after each lost packet, and so do servers after each failed connection.
- */
-const reconnectPeriodMs = 30_000;
-
-/** How long a server can take to work again. A failover manager may first restart it, or rewind its data. */
-const recoveryPeriodMs = 60_000;
+/** For how long after its return a node explains a warning. The times are longer for slow nodes. */
+const periodsMs = {
+  /** A mere symptom. A failover manager may first restart a server, or rewind its data. */
+  symptom: 60_000,
+  /** A lost connection, even if the lab was healthy in between. TCP backs off, and so do servers. */
+  reconnect: 30_000,
+  /** A warning with a cause of its own, since a node's programs start one after the other. */
+  other: 15_000,
+  /** Anything, if the node was not seen down. It may have been healthy since, and then have got a real fault. */
+  unseenStart: 15_000,
+};
+/** A container that starts this soon after its creation has not been down before. */
+const firstStartMs = 5000;
 
 const adviceByCause: Readonly<Record<RecoveryCause, string>> = {
   links: 'Links were faulty until a moment ago. Wait until the servers have connected again.',
-  start: 'The node was started a moment ago. Wait until its servers are up.',
-  return: 'The node was paused or disconnected until a moment ago. Wait until its servers have connected again.',
+  start: 'A node was started a moment ago. Wait until its servers have caught up.',
+  return: 'A node was paused or disconnected until a moment ago. Wait until its servers have connected again.',
 };
 
-interface PastFault {
-  readonly cause: RecoveryCause;
-  readonly lastSeenAt: Millis;
+interface Return extends RecoveringNode {
+  readonly timeoutFactor: number;
+  readonly periodMs: number;
+  hasCaughtUp: boolean;
 }
 
-/** Remembers the faults of nodes and links that have just ended, because servers show their effects for a while. */
-export class RecoveringNodes {
-  readonly #lastFaultByNode = new Map<string, PastFault>();
-  #healthyAt: Millis = -Infinity;
+/** Follows the nodes whose fault has just ended, because servers show its effects for a while. */
+export class Recovery {
+  /** Each node in the last view: when it was started, and the fault that it had. */
+  #lastSeen = new Map<string, Pick<NodeView, 'id' | 'since'> & { fault: RecoveryCause | null; at: Millis }>();
+  readonly #returns = new Map<string, Return>();
+  #stateBefore: LabState = 'unknown';
 
   /**
-   * Records the view's faults, and returns the view with `recoversFrom` set on each warning that has no known cause,
-   * and that a fault which ended a moment ago can explain. Such a warning advises waiting, and has no remedy, since a
-   * repair would undo the recovery.
+   * Returns the excuse of the nodes that have just come back, or null. The warnings that it explains stay, but only
+   * advise waiting, since a repair would undo the recovery.
+   * @param isCertain false while a source has not responded yet, or a warning may follow soon
    */
-  explainWarnings(view: LabView): LabView {
-    const faultyNodes = this.#recordFaults(view);
-    const recentNodes = view.nodes.filter(
-      (node) => !faultyNodes.has(node.name) && view.at - this.#getReturnTime(node) <= recoveryPeriodMs,
-    );
-    if (recentNodes.length === 0) return view;
-    if (computeVerdict(view, view.at).healthy) this.#healthyAt = view.at;
-    const warnings = view.warnings.map((warning) => {
-      const node = recentNodes.find(({ name }) => name === warning.node);
-      const cause = node === undefined ? null : this.#findRecoveryCause(warning, node, view.at);
-      return cause === null ? warning : adviseWaiting(warning, cause, view);
-    });
-    return { ...view, warnings };
-  }
-
-  /** Records the faults that the nodes have now, and returns the names of those nodes. */
-  #recordFaults({ nodes, networks, at }: LabView): ReadonlySet<string> {
-    const causeByNode = new Map<string, RecoveryCause>();
-    for (const { from, to } of networks.flatMap(({ links = [] }) => links))
-      causeByNode.set(from, 'links').set(to, 'links');
-    for (const { name, state, cut } of nodes) {
-      if (state === 'stopped') causeByNode.set(name, 'start');
-      else if (state === 'paused' || cut) causeByNode.set(name, 'return');
+  findExcuse(view: LabView, containers: readonly FoundNode[], isCertain: boolean): Excuse | null {
+    this.#recordReturns(view, containers);
+    const getAgeMs = ({ since, timeoutFactor }: Return) => (view.at - since) / timeoutFactor;
+    for (const [node, one] of this.#returns) if (getAgeMs(one) > one.periodMs) this.#returns.delete(node);
+    const returns = [...this.#returns.values()];
+    if (returns.some(({ hasCaughtUp }) => !hasCaughtUp) && isCertain) {
+      const isHealthy = computeVerdict(view, view.at).healthy;
+      for (const one of returns) one.hasCaughtUp ||= isHealthy || worksInDegradedLab(view, one.node);
     }
-    for (const [node, cause] of causeByNode) this.#lastFaultByNode.set(node, { cause, lastSeenAt: at });
-    return new Set(causeByNode.keys());
+    const canCause = (one: Return, warning: Warning) =>
+      one.hasCaughtUp
+        ? one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect
+        : isSymptom(warning) || (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
+    const active = returns.filter((one) => !one.hasCaughtUp || view.warnings.some((warning) => canCause(one, warning)));
+    if (active.length === 0) {
+      if (view.state === 'complete' || view.state === 'incomplete') this.#stateBefore = view.state;
+      return null;
+    }
+    const nodes = active.map(({ node }) => node);
+    return {
+      nodes,
+      announce: (shown) => ({
+        ...shown,
+        state: isOnlyIncompleteBy(shown, nodes) ? this.#stateBefore : shown.state,
+        recovering: active.map(({ node, from, since }) => ({ node, from, since })),
+      }),
+      explains: (warning, isCausedByNodes) => isCausedByNodes && active.some((one) => canCause(one, warning)),
+      reword: (warning) => {
+        const { from = 'start' } = active.find(({ node }) => listSubjects(warning).includes(node)) ?? active[0] ?? {};
+        return adviseWaiting(warning, from, nodes.includes(warning.node ?? '') ? view : null);
+      },
+    };
   }
 
-  /** Returns when a node was last started, or when its last fault ended if that was later. */
-  #getReturnTime({ name, since }: NodeView): Millis {
-    return Math.max(since ?? -Infinity, this.#lastFaultByNode.get(name)?.lastSeenAt ?? -Infinity);
-  }
-
-  #findRecoveryCause(warning: Warning, node: NodeView, now: Millis): RecoveryCause | null {
-    const fault = this.#lastFaultByNode.get(node.name);
-    // A node that was not seen down may just have been deployed, and then have got a real fault.
-    if (fault === undefined || warning.isCauseUnknown !== true || warning.code === 'replica/crashing') return null;
-    const isReconnecting = fault.cause === 'links' && now - fault.lastSeenAt <= reconnectPeriodMs;
-    if (isReconnecting && isLinkSymptom(warning)) return 'links';
-    const returnedAt = this.#getReturnTime(node);
-    if (this.#healthyAt >= returnedAt) return null;
-    if (!isLinkSymptom(warning) && !isServerDownWarning(warning)) return null;
-    return returnedAt > fault.lastSeenAt ? 'start' : fault.cause;
+  #recordReturns({ nodes, networks, at }: LabView, containers: readonly FoundNode[]): void {
+    const linkEnds = networks.flatMap(({ links = [] }) => links).flatMap(({ from, to }) => [from, to]);
+    const lastSeen = this.#lastSeen;
+    this.#lastSeen = new Map();
+    for (const { name: node, id, state, cut, since } of nodes) {
+      const nodeFault = state === 'stopped' ? 'start' : state === 'paused' || cut ? 'return' : null;
+      const fault = nodeFault ?? (linkEnds.includes(node) ? 'links' : null);
+      this.#lastSeen.set(node, { id, since: state === 'running' ? since : null, fault, at });
+      if (fault !== null || state !== 'running') {
+        this.#returns.delete(node);
+        continue;
+      }
+      const { createdAt = Infinity, timeoutFactor = 1 } = containers.find((one) => one.id === id) ?? {};
+      const record = (from: RecoveryCause, returnedAt: Millis, periodMs = periodsMs.symptom) =>
+        this.#returns.set(node, { node, from, since: returnedAt, timeoutFactor, periodMs, hasCaughtUp: false });
+      const before = lastSeen.get(node);
+      const hasRestarted = before?.id === id && since !== null && since > (before.since ?? before.at);
+      if (before === undefined && since !== null && since - createdAt > firstStartMs)
+        record('start', since, periodsMs.unseenStart);
+      else if (hasRestarted && (before.since !== null || before.fault !== null)) record('start', since);
+      // The lab may not have been observed since the last view.
+      else if (before?.fault != null) record(before.fault, before.at);
+    }
   }
 }
 
-function adviseWaiting(warning: Warning, cause: RecoveryCause, { databases }: LabView): Warning {
-  const server = databases.find(({ id }) => id === warning.database)?.short;
+/** Whether a warning only says that something does not work yet. */
+const isSymptom = (warning: Warning): boolean =>
+  !isStandingWarning(warning) &&
+  (warning.isCauseUnknown === true ||
+    warning.unfinished === true ||
+    warning.code.startsWith('daemon/') ||
+    [isServerDownWarning, isLinkSymptom, isEffectWarning].some((isKind) => isKind(warning)));
+
+/** Whether a warning is about how the lab is built, and not about how it works at the moment. */
+const isStandingWarning = ({ code, informational }: Warning): boolean =>
+  informational === true || code === 'database/even-voters' || code === 'database/one-domain';
+
+/** Whether a node works again, in a lab that cannot be healthy because another node is down. */
+function worksInDegradedLab({ nodes, databases, warnings }: LabView, node: string): boolean {
+  const replicas = databases.flatMap((database) => database.replicas).filter((one) => one.node === node);
+  return (
+    nodes.some(({ state, cut }) => state !== 'running' || cut) &&
+    warnings.every((warning) => warning.node !== node) &&
+    replicas.every(
+      ({ answers, kind, impaired }) => answers && !['joining', 'candidate'].includes(kind) && impaired === undefined,
+    )
+  );
+}
+
+/** Whether a lab is only `incomplete` because these nodes do not look like finished members. */
+function isOnlyIncompleteBy({ state, nodes, warnings }: LabView, names: readonly string[]): boolean {
+  const lacking = nodes.filter((node) => node.outside === true || node.unfinished === true || node.state === 'created');
+  const hasOtherReason = warnings.some(({ code }) => code === 'proof/interrupted' || code === 'member/no-container');
+  return state === 'incomplete' && !hasOtherReason && lacking.every(({ name }) => names.includes(name));
+}
+
+/** @param view null unless the warning is about the very node that has come back */
+function adviseWaiting(warning: Warning, cause: RecoveryCause, view: LabView | null): Warning {
+  const server = view?.databases.find(({ id }) => id === warning.database)?.short;
   const isStarting = cause === 'start' && isServerDownWarning(warning) && server !== undefined;
   return {
     ...omitKeys(warning, 'isCauseUnknown', 'remedies'),

@@ -3,7 +3,8 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listHeadlineRepairs } from '../../../../../shared/verdict/strip-repairs.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
 import { labView } from '../../../../../test/e2e/lab/views.ts';
-import { SnapshotMask, type SnapshotInProgress } from './snapshot.ts';
+import { applyExcuse } from './excuse.ts';
+import { SnapshotWatch, type SnapshotInProgress } from './snapshot.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -16,7 +17,7 @@ const recovering = { ...killed, nodes: healthy.nodes };
 
 function watched(first: SnapshotInProgress | null) {
   const state = { taking: first, edges: [] as string[] };
-  const calm = new SnapshotMask({
+  const calm = new SnapshotWatch({
     findSnapshot: async () => state.taking,
     onChange: () => undefined,
     onStartOrEnd: (edge) => void state.edges.push(edge),
@@ -25,7 +26,9 @@ function watched(first: SnapshotInProgress | null) {
   const show = async (view: LabView, after = 0) => {
     calm.updateNodes(view.nodes);
     await vi.advanceTimersByTimeAsync(after);
-    const marked = calm.maskView({ ...view, at: Date.now() }, true);
+    const current = { ...view, at: Date.now() };
+    const excuse = calm.findExcuse(current, true);
+    const marked = excuse === null ? current : applyExcuse(current, excuse);
     const verdict = computeVerdict(marked, 0);
     return [verdict.text, verdict.detail, listHeadlineRepairs(marked, verdict, undefined).length];
   };

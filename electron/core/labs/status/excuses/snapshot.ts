@@ -1,8 +1,8 @@
-import { LabError } from '../../../../../shared/errors.ts';
-import { listLabLinks } from '../../../../../shared/links/reach.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { Poller } from '../../../../lib/poller.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
+import { hasNewFault, hasRecovered, wasThereBefore, type Excuse } from './excuse.ts';
 
 /** No engine reports the end of a snapshot, so it is polled. */
 const pollIntervalMs = 1000;
@@ -18,33 +18,31 @@ export interface SnapshotInProgress {
   readonly isOwnRun: boolean;
 }
 
-interface SnapshotMaskDependencies {
+interface SnapshotWatchDependencies {
   readonly findSnapshot: () => Promise<SnapshotInProgress | null>;
   readonly onChange: () => void;
   readonly onStartOrEnd: (edge: 'start' | 'end', snapshot: SnapshotInProgress) => void;
   readonly now: () => Millis;
 }
 
-/**
- * Masks the outage that taking a snapshot causes by pausing a lab's nodes. Until the lab has recovered, its views are
- * marked as `saving`, and get the warnings from before the snapshot.
- */
-export class SnapshotMask {
+/** Finds out whether a snapshot has paused a lab's nodes, and excuses the outage until the lab has recovered. */
+export class SnapshotWatch {
   /** The last complete view before the snapshot. */
-  #viewBeforeSnapshot: LabView | null = null;
+  #before: LabView | null = null;
   #pausedNodeIds: readonly string[] = [];
   #snapshot: SnapshotInProgress | null = null;
   /** When the last snapshot finished. Once the lab has recovered, this is reset to `longAgo`. */
   #endedAt: Millis = longAgo;
-  #isPolling = false;
-  #isClosed = false;
+  readonly #poller: Poller;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly dependencies: SnapshotMaskDependencies) {}
+  constructor(private readonly dependencies: SnapshotWatchDependencies) {
+    this.#poller = new Poller((signal) => this.#poll(signal), dependencies.onChange);
+  }
 
   /** False while the first poll after a pause is pending. No view is sent then. */
   get isPauseCauseKnown(): boolean {
-    return !this.#isPolling || this.#snapshot !== null;
+    return !this.#poller.isPolling || this.#snapshot !== null;
   }
 
   /** To be called with each list of nodes from the engine. Checks for a snapshot if a node was newly paused. */
@@ -52,93 +50,62 @@ export class SnapshotMask {
     const previouslyPausedIds = this.#pausedNodeIds;
     this.#pausedNodeIds = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
     const isAnyNewlyPaused = this.#pausedNodeIds.some((id) => !previouslyPausedIds.includes(id));
-    if (this.#snapshot === null && !this.#isPolling && isAnyNewlyPaused) void this.#poll();
+    if (this.#snapshot === null && isAnyNewlyPaused) this.#poller.request();
   }
 
   /**
-   * Returns the view, masked during a snapshot and the recovery after it.
+   * Returns the excuse during a snapshot and the recovery after it, or null. It marks the view as `saving`, and gives
+   * it the warnings from before, which paused nodes cannot repeat.
    * @param isSettled whether every source has responded or timed out
    */
-  maskView(view: LabView, isSettled: boolean): LabView {
-    const viewBeforeSnapshot = this.#viewBeforeSnapshot;
+  findExcuse(view: LabView, isSettled: boolean): Excuse | null {
+    const before = this.#before;
     // A snapshot pauses nodes, but neither stops them nor cuts links.
-    const hasOtherCause = () =>
-      viewBeforeSnapshot !== null &&
-      fingerprintFaults(withoutPauses(viewBeforeSnapshot)) !== fingerprintFaults(withoutPauses(view));
+    const hasOtherCause = () => hasNewFault(before && withoutPauses(before), withoutPauses(view));
     const isRecoveryOver = () =>
-      view.at - this.#endedAt > recoveryTimeoutMs ||
-      hasOtherCause() ||
-      (isSettled && hasRecovered(viewBeforeSnapshot, view));
-    if (this.#snapshot !== null && hasOtherCause()) return view;
+      view.at - this.#endedAt > recoveryTimeoutMs || hasOtherCause() || (isSettled && hasRecovered(before, view));
     if (this.#snapshot === null && isRecoveryOver()) {
-      // The view needs no mask. Store it for the next snapshot.
       this.#endedAt = longAgo;
-      if (this.isPauseCauseKnown && isSettled) this.#viewBeforeSnapshot = view;
-      return view;
+      if (this.isPauseCauseKnown && isSettled) this.#before = view;
+      return null;
     }
-    const labBeforeSnapshot = viewBeforeSnapshot && {
-      state: viewBeforeSnapshot.state,
-      nodes: viewBeforeSnapshot.nodes,
-      databases: viewBeforeSnapshot.databases,
+    if (hasOtherCause()) return null;
+    return {
+      announce: (shown) => ({
+        ...shown,
+        warnings: [...(before?.warnings ?? []), ...shown.warnings.filter((one) => !wasThereBefore(one, before))],
+        saving: { before: before && { state: before.state, nodes: before.nodes, databases: before.databases } },
+      }),
+      explains: (warning) => !wasThereBefore(warning, before),
     };
-    return { ...view, warnings: viewBeforeSnapshot?.warnings ?? [], saving: { before: labBeforeSnapshot } };
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#poller.close();
     clearTimeout(this.#timer);
   }
 
   /** Checks whether a snapshot is in progress, and reports when one starts or finishes. */
-  async #poll(): Promise<void> {
+  async #poll(signal: AbortSignal): Promise<number | null> {
     const { findSnapshot, onChange, onStartOrEnd, now } = this.dependencies;
-    const previousSnapshot = this.#snapshot;
-    this.#isPolling = true;
-    try {
-      this.#snapshot = await findSnapshot();
-    } catch (error) {
-      // Ignore the error: the nodes' states already show that their engine does not respond.
-      if (!(error instanceof LabError)) throw error;
-      this.#snapshot = null;
-    } finally {
-      this.#isPolling = false;
+    const previous = this.#snapshot;
+    // After a failed read, the nodes' states already show that their engine does not respond.
+    this.#snapshot = (await tryRead(findSnapshot())) ?? null;
+    if (signal.aborted) return null;
+    if (this.#snapshot !== null) {
+      if (previous === null) onStartOrEnd('start', this.#snapshot);
+      return pollIntervalMs;
     }
-    if (this.#isClosed) return;
-    // Somebody else has paused a node, which an earlier snapshot does not explain.
-    if (previousSnapshot === null && this.#snapshot === null) this.#endedAt = longAgo;
-    if (previousSnapshot === null && this.#snapshot !== null) onStartOrEnd('start', this.#snapshot);
-    if (previousSnapshot !== null && this.#snapshot === null) {
-      onStartOrEnd('end', previousSnapshot);
-      this.#endedAt = now();
-    }
-    // During the snapshot, poll again. After it, schedule a new view for the end of the recovery timeout.
-    if (this.#snapshot !== null) this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
-    else if (previousSnapshot !== null) this.#timer = setTimeout(onChange, recoveryTimeoutMs + 1).unref();
-    onChange();
+    // Without a snapshot, somebody else has paused a node, which an earlier snapshot does not explain.
+    this.#endedAt = previous === null ? longAgo : now();
+    if (previous === null) return null;
+    onStartOrEnd('end', previous);
+    this.#timer = setTimeout(onChange, recoveryTimeoutMs + 1).unref();
+    return null;
   }
 }
-
-/** Returns a text that changes with the state of a node, and with any fault of a link. */
-export const fingerprintFaults = (view: LabView): string =>
-  JSON.stringify([view.nodes.map(({ id, state, cut }) => [id, state, cut]), listLabLinks(view)]);
 
 const withoutPauses = (view: LabView): LabView => ({
   ...view,
   nodes: view.nodes.map((node) => (node.state === 'paused' ? { ...node, state: 'running' } : node)),
 });
-
-/**
- * Whether the lab has the same headline as in an earlier view, and no more warnings than then. If there is no earlier
- * view, the lab must be healthy.
- */
-export function hasRecovered(earlierView: LabView | null, view: LabView): boolean {
-  const getVerdict = (labView: LabView) => computeVerdict({ ...labView, state: 'complete' }, 0);
-  const verdictBefore = earlierView === null ? null : getVerdict(earlierView);
-  const verdictNow = getVerdict(view);
-  if (earlierView === null) return verdictNow?.healthy === true;
-  return (
-    verdictBefore?.text === verdictNow?.text &&
-    verdictBefore?.mark === verdictNow?.mark &&
-    view.warnings.length <= earlierView.warnings.length
-  );
-}

@@ -6,6 +6,7 @@ import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
 import type { FoundNode, FoundResources } from '../../../../engines/found-resources.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { findEngineInterruption } from '../../engine-interruptions.ts';
+import { hasNewFault } from './excuse.ts';
 
 /** The times that count from the latest start of a node. They are longer for slow nodes. */
 const timeoutsMs = {
@@ -59,10 +60,7 @@ export class StartAfterRestart {
    */
   findWarning(view: LabView, isSettled: boolean): Warning | null {
     if (this.#deadlineAt === null) return null;
-    const hasOtherCause =
-      view.warnings.some(({ code }) => code === 'database/split') ||
-      view.nodes.some(({ cut }) => cut) ||
-      listLabLinks(view).length > 0;
+    const hasOtherCause = hasNewFault(null, view) || view.nodes.some(({ cut }) => cut) || listLabLinks(view).length > 0;
     if (hasOtherCause || view.at >= this.#deadlineAt || (isSettled && computeVerdict(view, view.at).healthy)) {
       this.end();
       return null;

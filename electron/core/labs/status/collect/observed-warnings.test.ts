@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import type { Warning } from '../../../../../shared/model/warning.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import type { Observations } from '../../../observers/observer.ts';
+import { buildLabView } from '../../lab-view.ts';
+import { NodeExitTracker } from '../../node-exit-tracker.ts';
+import type { PassContext } from '../pass.ts';
+import { listObservedWarnings } from './observed-warnings.ts';
+
+const setUpWarnings: readonly Warning[] = [
+  { code: 'port/unbound', message: '', unfinished: true },
+  { code: 'database/even-voters', message: '' },
+];
+
+function listCodes({
+  warnings = setUpWarnings,
+  state = 'running',
+  formsCluster = true,
+  runId = null as string | null,
+  isDeploy = false,
+  isSetUpElsewhere = false,
+  formerMembers = [] as string[],
+}) {
+  const nodes = ['node-1', 'node-2'].map(
+    (node) => ({ node, id: node, state, labels: {}, attachedNetworks: [], since: 0 }) as unknown as FoundNode,
+  );
+  const listing = { nodes, networks: [], listingErrors: [] };
+  const request = { name: 'a', recipe: 'microovn', nodes: 2, memoryMiB: 256, settings: {} };
+  const members = [{ name: 'node-1', role: 'voter', answers: true }];
+  const observations = {
+    databases: [],
+    members,
+    services: new Map(),
+    answers: new Map(),
+    warnings,
+  } as unknown as Observations;
+  const view = buildLabView({
+    lab: 'a',
+    resources: listing,
+    request,
+    recipeTitle: '',
+    networkTitles: new Map(),
+    formsCluster,
+    runId,
+    observations,
+    usage: new Map(),
+    exitTracker: new NodeExitTracker(),
+    now: 60_000,
+  });
+  const context = {
+    resources: { listing, request, recipe: { formsCluster: () => formsCluster } },
+    observers: isSetUpElsewhere ? { openRunWatch: { warning: { code: 'change/running' } } } : null,
+    observations,
+    isDeploy,
+    currentAndFormerMembers: new Set(formerMembers),
+  } as unknown as PassContext;
+  return listObservedWarnings(view, context).map(({ code }) => code);
+}
+
+describe('a lab in which node-2 is not a member', () => {
+  it('says so', () => {
+    expect(listCodes({})).toEqual(['node/not-a-member', 'port/unbound', 'database/even-voters']);
+  });
+
+  it.each([{ formsCluster: false }, { runId: 'run-1' }, { isSetUpElsewhere: true }])(
+    'has no warning while it is being formed: %j',
+    (options) => {
+      expect(listCodes(options)).toEqual([]);
+    },
+  );
+
+  it('has no warning of a lost quorum during its deploy, unless a node is broken', () => {
+    const run = { runId: 'run-1', warnings: [{ code: 'database/no-quorum', message: '' }] as const };
+    expect(listCodes({ ...run, isDeploy: true })).toEqual([]);
+    expect(listCodes({ ...run, isDeploy: true, state: 'stopped' })).toEqual(['database/no-quorum']);
+    expect(listCodes(run)).toEqual(['database/no-quorum']);
+  });
+
+  it('does not warn about a node that the user has removed', () => {
+    expect(listCodes({ formerMembers: ['node-2'] })).not.toContain('node/not-a-member');
+  });
+});
