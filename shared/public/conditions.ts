@@ -8,7 +8,7 @@ import type { LabLink } from './link.ts';
  * prints it, with three differences: each database has its `quorum`, `entities` is a plain list, and `links` has the
  * faults of all networks.
  */
-export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
+export interface LabFacts extends Omit<Lab, 'entities'> {
   readonly databases: readonly (Database & { readonly quorum: Quorum })[];
   readonly entities: readonly Entity[];
   readonly links: readonly LabLink[];

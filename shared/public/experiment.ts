@@ -120,12 +120,12 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly stale: readonly { readonly node: string; readonly ms: number; readonly age: number }[];
   /** One sentence for each thing that could not be restored or removed afterwards. */
   readonly left: readonly string[];
+  /** The product's timers that differ from its defaults. Missing if the recipe declares none. */
+  readonly timers?: readonly ChangedTimer[];
   /** The application of `quorate run`. Missing if the experiment had none. */
   readonly application?: Application;
   /** All writes and reads of each client. Missing if the report could not be stored. */
   readonly history?: readonly ClientHistory[];
-  /** The product's timers that differ from its defaults. Missing if the recipe declares none. */
-  readonly timers?: readonly ChangedTimer[];
 }
 
 /** A fault, and how long it lasted. */

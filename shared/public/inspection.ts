@@ -24,21 +24,19 @@ export interface Lab {
   readonly nodes: readonly Node[];
   /** The networks between the nodes. */
   readonly networks: readonly Network[];
+  /** The containers of `quorate run`. Missing if there are none. */
+  readonly clients?: readonly ClientNode[];
   readonly tunnels: readonly Tunnel[];
   readonly members: readonly Member[];
   /** Each replicated database, with its replicas. */
   readonly databases: readonly Database[];
   /** OVN's logical network. Its lists are empty for other products. */
   readonly logical: Logical;
-  /** The product's objects, e.g. instances or resources. Null if the product has no such objects. */
-  readonly entities: Entities | null;
   /**
    * The current settings of the whole cluster, under the product's names, e.g. `cluster.max_voters`. Missing if there
    * are none, or they are unknown.
    */
   readonly config?: Readonly<Record<string, string>>;
-  /** The containers of `quorate run`. Missing if there are none. */
-  readonly clients?: readonly ClientNode[];
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
@@ -69,6 +67,8 @@ export interface Lab {
     readonly detail: string;
     readonly mark: Mark;
   };
+  /** The product's objects, e.g. instances or resources. Null if the product has no such objects. */
+  readonly entities: Entities | null;
 }
 
 /** A repair that Quorate advises for a lab. */
@@ -106,13 +106,16 @@ export interface Inspection extends Lab {
   readonly recipe?: InspectedRecipe;
 }
 
+/** A node of a lab in a list. */
+export type ListedNode = Pick<Node, 'name' | 'state' | 'cut' | 'aside' | 'entry' | 'outside' | 'host' | 'zone'>;
+
 /** A lab in a list. */
 export interface LabSummary {
   readonly name: string;
   readonly recipe: string;
   readonly recipeTitle: string;
   readonly createdAt: Millis | null;
-  readonly nodes: readonly Pick<Node, 'name' | 'state' | 'cut' | 'aside' | 'entry' | 'outside' | 'host' | 'zone'>[];
+  readonly nodes: readonly ListedNode[];
   /** The databases at the last observation. Empty if the lab has not been observed. */
   readonly databases: readonly Database[];
   readonly state: LabState;

@@ -32,10 +32,10 @@ export interface Proof {
 export interface TrialResult {
   /** The name of the node or zone. */
   readonly node: string;
-  /** Only for a zone: its nodes that were killed together. */
-  readonly zoneNodes?: readonly string[];
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
+  /** Only for a zone: its nodes that were killed together. */
+  readonly zoneNodes?: readonly string[];
   /**
    * Whether the headline said that clients can write without the node. If `happened` is `no-first-write`, it is instead
    * whether the headline said that they can write with the node still running.

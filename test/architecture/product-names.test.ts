@@ -12,7 +12,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
     'renderer/lab/network/',
     'renderer/lab/canvas/logical/',
     'electron/cli/labs/network.ts',
-    'electron/cli/json/network.ts',
+    'electron/core/public-json/tables.generated.ts',
   ],
   'the OVSDB protocol, which the OVN recipes and our microovn share': ['shared/ovsdb/'],
   'examples in the help': ['electron/cli/program/'],

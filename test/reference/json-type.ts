@@ -11,12 +11,16 @@ export interface JsonType {
   readonly values: JsonType | undefined;
   /** If it can be an object with known keys. The same list for each use of a type. */
   readonly keys: readonly JsonKey[] | undefined;
+  /** The name of the interface or alias that declares `keys`, if `shared/public/` has given it one. */
+  readonly name: string | undefined;
   /** The comment of the type, or `''`. */
   readonly comment: string;
 }
 
 export interface JsonKey {
   readonly name: string;
+  /** Its place in the order of declaration, in which inherited keys come first. */
+  readonly position: number;
   readonly isOptional: boolean;
   readonly type: JsonType;
   /** The comments of the key and of the alias that names its type, or `''`. */
@@ -45,6 +49,25 @@ export function readPublicTypes<Name extends string>(...names: readonly Name[]):
   return Object.fromEntries(entries) as Record<Name, JsonType>;
 }
 
+const isOurs = (symbol: ts.Symbol | undefined): symbol is ts.Symbol =>
+  symbol?.declarations?.[0]?.getSourceFile().isDeclarationFile === false;
+
+/** The compiler's own order is no use for `Pick` and `Omit`, where it depends on what else the compiler has read. */
+function listDeclaredKeys(type: ts.Type): string[] {
+  if (type.isIntersection()) return type.types.flatMap(listDeclaredKeys);
+  const offsetOf = ({ declarations }: ts.Symbol) => declarations?.[0]?.pos ?? 0;
+  const keys = type.getProperties().toSorted((a, b) => offsetOf(a) - offsetOf(b));
+  return [...(type.getBaseTypes() ?? []).flatMap(listDeclaredKeys), ...keys.map(({ name }) => name)];
+}
+
+/** The name of an interface, or of an alias for an object or for a union of objects. */
+function nameOf(types: readonly ts.Type[], objects: readonly ts.Type[]): string | undefined {
+  const [only] = new Set(types.map((type) => type.getNonNullableType()));
+  const symbol = only?.aliasSymbol ?? (only?.isClassOrInterface() ? only.symbol : undefined);
+  const isWhole = objects.length === (only?.isUnion() ? only.types.length : 1);
+  return isWhole && isOurs(symbol) ? symbol.name : undefined;
+}
+
 function typeReader(checker: ts.TypeChecker) {
   const known = new Map<ts.Type, readonly JsonKey[]>();
   const commentOf = (symbol?: ts.Symbol) =>
@@ -57,12 +80,12 @@ function typeReader(checker: ts.TypeChecker) {
     if (node !== undefined && ts.isUnionTypeNode(node)) return node.types.flatMap(aliasesOf);
     const named = node && ts.isTypeReferenceNode(node) ? checker.getSymbolAtLocation(node.typeName) : undefined;
     const symbol = named && named.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(named) : named;
-    const isOurs = symbol?.declarations?.[0]?.getSourceFile().isDeclarationFile === false;
-    return isOurs && symbol.flags & ts.SymbolFlags.TypeAlias ? [symbol] : [];
+    return isOurs(symbol) && symbol.flags & ts.SymbolFlags.TypeAlias ? [symbol] : [];
   }
 
   function keysOf(objects: readonly ts.Type[], path: string): JsonKey[] {
     const names = new Set(objects.flatMap((object) => object.getProperties().map(({ name }) => name)));
+    const declared = [...new Set(objects.flatMap(listDeclaredKeys))];
     return [...names].map((name) => {
       const found = objects.flatMap((object) => object.getProperty(name) ?? []);
       const aliases = found.flatMap(({ declarations }) => aliasesOf(declarations?.find(ts.isPropertySignature)?.type));
@@ -70,6 +93,7 @@ function typeReader(checker: ts.TypeChecker) {
       const types = found.map((symbol) => checker.getTypeOfSymbol(symbol));
       return {
         name,
+        position: declared.indexOf(name),
         isOptional: found.length < objects.length || found.some(({ flags }) => flags & ts.SymbolFlags.Optional),
         type: read(types, `${path}.${name}`),
         comment: [...comments].join(' ').trim(),
@@ -109,6 +133,12 @@ function typeReader(checker: ts.TypeChecker) {
       items: items.length === 0 ? undefined : read(items, `${path}[]`),
       values: values.length === 0 ? undefined : read(values, `${path}.*`),
       keys: object && known.get(object),
+      name:
+        object &&
+        nameOf(
+          types.filter((type) => !(type.flags & ts.TypeFlags.Undefined)),
+          objects,
+        ),
       comment: objects.length === 1 ? commentOf(object?.getSymbol()) : '',
     };
   }

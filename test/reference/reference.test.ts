@@ -11,6 +11,7 @@ import { errorRegions } from './exit-codes-blocks.ts';
 import { fileRegions } from './files-blocks.ts';
 import { inspectBlocks, keyTable, outputBlocks } from './json-blocks.ts';
 import { readPublicTypes } from './json-type.ts';
+import { formatKeyTables } from './key-tables.ts';
 import { sectionBlocks } from './keys.ts';
 import { fillRegions, type Regions } from './markdown.ts';
 import { scriptRegions } from './recipe-scripts-blocks.ts';
@@ -19,7 +20,7 @@ import { experimentSchema, labFileSchema, recipeSchema } from './schemas.ts';
 import { troubleBlocks } from './troubles-blocks.ts';
 import { warningBlocks } from './warnings-blocks.ts';
 
-const types = readPublicTypes('Outputs', 'Inspection', 'Failure', 'Quorum');
+const types = readPublicTypes('Outputs', 'Inspection', 'Failure', 'Quorum', 'LabFacts');
 
 const infos = quorateRecipes.values().map(({ info }) => info);
 
@@ -45,6 +46,11 @@ it.each(Object.entries(pages))('docs/reference/%s.md is up to date (run `npm run
 it('refuses a page that has lost the markers of a region', () => {
   expect(() => fillRegions('# Title\n', { keys: ['text'] })).toThrow('needs [keys]');
 });
+
+it('the key tables of the public JSON are up to date (run `npm run reference`)', () =>
+  expect(formatKeyTables([types.Outputs, types.LabFacts])).toMatchFileSnapshot(
+    join(packageRoot, 'electron', 'core', 'public-json', 'tables.generated.ts'),
+  ));
 
 const schemas = { quorate: labFileSchema(infos), experiment: experimentSchema(infos), recipe: recipeSchema };
 

@@ -4,7 +4,7 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import { bringsNodeBack, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
-import { toReleasedVerb } from '../../core/public-json/advice.ts';
+import { toReleasedVerb } from '../../core/public-json/computed-keys.ts';
 import { isNodeDisconnected, readRequestOrGuess } from '../../core/labs/lab-view.ts';
 import { requireConsent, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';

@@ -4,7 +4,7 @@ import { buildHeadlineWithRepairs, type HeadlineWithRepairs } from './headline.t
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import { toInspectedRecipe, type InspectedRecipe } from './recipe-lines.ts';
 
-/** Everything that `quorate inspect` reports about a lab. `json/labs.ts` defines which keys of it `--json` prints. */
+/** Everything that `quorate inspect` reports about a lab. `--json` prints the keys of the public `Inspection`. */
 export interface LabInspection extends LabView, HeadlineWithRepairs {
   /** The actions in the lab file's `then:` list, and whether they have run. Missing if there are none. */
   readonly followUps?: readonly FollowUp[];

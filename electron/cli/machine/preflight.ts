@@ -2,7 +2,7 @@ import { toWireError } from '../../../shared/errors.ts';
 import type { EngineTargetInfo, NodeCheck, PreflightCheck } from '../../../shared/model/engine.ts';
 import { kernelAbilities, type KernelCheck } from '../../../shared/model/link.ts';
 import type { CliContext } from '../cli.ts';
-import type { TargetPreflight } from '../json/machine.ts';
+import type { TargetPreflight } from '../json/sources.ts';
 import { withSidecarBuildProgress } from '../labs/link.ts';
 
 const abilityLabels: Readonly<Record<PreflightCheck['ability'], string>> = {

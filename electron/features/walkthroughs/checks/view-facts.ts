@@ -6,58 +6,31 @@ import type { LabLink } from '../../../../shared/model/link.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import type { LabFacts } from '../../../../shared/public/index.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
-import { summariseVerdict } from '../../../../shared/verdict/summary.ts';
+import { summariseVerdict, type VerdictSummary } from '../../../../shared/verdict/summary.ts';
 import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
-import { databaseKeys } from '../../../core/public-json/database.ts';
+import type { ExpectNone, Misfits } from '../../../core/public-json/misfits.ts';
 import {
   isListKeys,
-  getEntryKeys,
+  resolveKeys,
   toPublicJson,
-  type AnyJsonKeys,
   type JsonKeys,
   type JsonLeafType,
-} from '../../../core/public-json/keys.ts';
-import { entityKeys, labJsonKeys, labLinkKeys, type LabViewWithVerdict } from '../../../core/public-json/lab.ts';
+} from '../../../core/public-json/publish.ts';
 
 /**
  * The *facts* of a lab are the data that walkthrough checks can test: its view, plus derived fields such as each
  * database's quorum. This is their internal form, and `LabFacts` is their public form.
  */
-interface ViewFacts extends Omit<LabViewWithVerdict, 'entities'> {
+interface ViewFacts extends Omit<LabView, 'entities'> {
+  readonly verdict: VerdictSummary;
+  readonly headline: Pick<VerdictSummary, 'text' | 'detail' | 'mark'>;
   readonly databases: readonly (DatabaseView & { readonly quorum: Quorum })[];
   readonly entities: readonly EntityView[];
   readonly links: readonly LabLink[];
 }
 
-/**
- * The schema of the public facts. It selects the fields that {@link getLabFacts} copies, and is the source of
- * {@link conditionFields}. Each key is described in one of three ways:
- * - a plain value by the name of its type, e.g. `'text'`;
- * - an object by the schemas of its fields;
- * - a list by an array whose one element describes the items, e.g. `['text']`.
- */
-const factKeys: JsonKeys<ViewFacts, LabFacts> = {
-  ...labJsonKeys,
-  databases: [
-    {
-      ...databaseKeys,
-      quorum: {
-        state: 'text',
-        votes: 'boolean',
-        voters: 'number',
-        needed: 'number',
-        answering: 'number',
-        canLose: 'number',
-        leader: 'text',
-        leaders: ['text'],
-        members: ['text'],
-        term: 'number',
-      },
-    },
-  ],
-  entities: [entityKeys],
-  links: [labLinkKeys],
-};
+/** Does not compile if the model lacks something that the public facts promise. The error names the key. */
+export type FactMisfits = ExpectNone<Misfits<ViewFacts, LabFacts>>;
 
 /** Caches the facts by view, because all checks of a step evaluate the same view. */
 const factsCache = new WeakMap<LabView, LabFacts>();
@@ -69,14 +42,14 @@ const factsCache = new WeakMap<LabView, LabFacts>();
 export function getLabFacts(view: LabView): LabFacts {
   const facts =
     factsCache.get(view) ??
-    toPublicJson<ViewFacts, LabFacts>(factKeys, {
+    (toPublicJson('LabFacts', {
       ...view,
       databases: view.databases.map((database) => ({ ...database, quorum: getQuorum(database) })),
       entities: view.entities?.entities ?? [],
       links: listLabLinks(view),
       verdict: summariseVerdict(view),
       headline: computeVerdict(view, view.at),
-    });
+    } satisfies ViewFacts) as LabFacts);
   factsCache.set(view, facts);
   return facts;
 }
@@ -89,27 +62,24 @@ export type ConditionField = JsonLeafType | { readonly items: ConditionFields } 
 /** The schemas of fields by their names. */
 export type ConditionFields = Readonly<Record<string, ConditionField | undefined>>;
 
-/**
- * Converts a part of `factKeys` to the form that conditions use, e.g. `{ term: 'number' }` to
- * `{ fields: { term: 'number' } }`.
- */
-function toConditionField(keys: AnyJsonKeys): ConditionField {
-  if (typeof keys === 'string') return keys;
-  return isListKeys(keys) ? { items: toChildFields(keys[0]) } : { fields: toChildFields(keys) };
+/** Converts a table to the form that conditions use, e.g. `{ term: 'number' }` to `{ fields: { term: 'number' } }`. */
+function toConditionField(keys: JsonKeys): ConditionField {
+  const table = resolveKeys(keys);
+  if (typeof table === 'string') return table;
+  return isListKeys(table) ? { items: toChildFields(table[0]) } : { fields: toChildFields(table) };
 }
 
 /** Returns the fields of an object, or of a list's items. */
-function toChildFields(keys: AnyJsonKeys): ConditionFields {
-  const isObject = typeof keys !== 'string' && !isListKeys(keys);
+function toChildFields(keys: JsonKeys): ConditionFields {
+  const table = resolveKeys(keys);
   // A condition selects the item of a list by its name. An item that is not an object, such as `node-1` in `leaders`,
   // is its own name.
-  if (!isObject) return { name: 'text' };
-  // The entry of a renamed or computed key wraps its schema, and `getEntryKeys` unwraps it.
-  return Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toConditionField(getEntryKeys(entry))]));
+  if (typeof table === 'string' || isListKeys(table)) return { name: 'text' };
+  return Object.fromEntries(Object.entries(table).map(([name, inner]) => [name, toConditionField(inner)]));
 }
 
 /** The schema of all fields that conditions can use. */
-export const conditionFields: ConditionFields = toChildFields(factKeys as AnyJsonKeys);
+export const conditionFields: ConditionFields = toChildFields('LabFacts');
 
 /**
  * Whether a field is a list.
