@@ -33,3 +33,7 @@ export function findNodeByAddress(address: string, nodeResults: readonly PolledN
   const isInLabSubnet = nodeResults.some((result) => result.address.startsWith(`${subnet}.`));
   return isInLabSubnet && nodeNumber >= nodeLimits.min && nodeNumber <= nodeLimits.max ? `node-${nodeNumber}` : null;
 }
+
+/** Lists the nodes that a sentence of a status script names, by their names or addresses. */
+export const listNamedNodes = (sentence: string, nodeResults: readonly PolledNode[]): readonly string[] =>
+  sentence.split(/[\s,]+/).flatMap((word) => findNodeByAddress(word, nodeResults) ?? []);

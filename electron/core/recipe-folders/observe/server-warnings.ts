@@ -43,7 +43,7 @@ export interface DatabaseWarningFacts {
 }
 
 /** A warning without its node, which {@link listServerWarnings} adds. */
-type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
+type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers' | 'subjects'> & Advice;
 
 /**
  * Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem.
@@ -245,7 +245,8 @@ function diagnoseReplication(
     const advice = statusLine?.warning === undefined ? causeMatcher.getAdvice(symptom) : {};
     // The empty `peers` marks a problem between this server and others, without naming them. Such a warning is hidden
     // while this node's link to any leader is cut, since the cut explains it.
-    return { code, message, peers: [], ...advice };
+    const source = replica.sync?.node ?? leader;
+    return { code, message, peers: [], subjects: source === null ? [] : [source], ...advice };
   };
   if (hasElections(database) && statusLine?.role === 'learner')
     return hasPersisted(`learner ${node}`, warningDelaysMs.server)

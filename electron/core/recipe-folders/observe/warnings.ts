@@ -8,6 +8,7 @@ import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shar
 import type { HasPersisted } from '../../observers/problem-debouncer.ts';
 import { disagreementWarnings, describeMissingVoterRepairs } from '../../observers/quorum-warnings.ts';
 import { warningDelaysMs, listServerWarnings, type DatabaseWarningFacts } from './server-warnings.ts';
+import { listNamedNodes } from './find-node.ts';
 import { listIgnoredFields } from './status-line.ts';
 
 /** The warning codes that only labs of recipe folders have, each with its description for the manual. */
@@ -136,7 +137,7 @@ function listAllVotesNeededWarnings({ database, reports }: DatabaseWarningFacts)
       code: 'lab/at-risk',
       message: `${database.short} on ${formatList(nodes)} needs all ${voters} votes.`,
       fix: 'Lower the quorum there, or add a node.',
-      ...(nodes.length === 1 ? { node: nodes[0] } : {}),
+      ...(nodes.length === 1 ? { node: nodes[0] } : { subjects: nodes }),
     },
   ];
 }
@@ -204,6 +205,7 @@ function buildSplitWarning({ lab, recipeFile, database, reports }: DatabaseWarni
   return {
     code: 'database/split',
     message: `${database.short} is split: ${formatList(primaries)} accept writes.`,
+    subjects: primaries,
     fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
   };
 }
@@ -220,6 +222,7 @@ function buildNoPrimaryWarning(facts: DatabaseWarningFacts): Warning {
   return {
     code: 'database/no-active',
     message,
+    ...(cutOffPrimary === undefined ? {} : { subjects: [cutOffPrimary] }),
     ...advisePromotion(facts),
     // `leaderlessSince` is only set once a primary has been lost. Without it, the lab may still be being set up.
     ...(database.leaderlessSince === undefined ? { unfinished: true } : {}),
@@ -266,6 +269,7 @@ function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
         message: `${formatList(reportsWithSentence.map(({ name }) => name))}: ${sentence}.`,
         ...chooseAdvice(adviceFromSentence, adviceFromRepairField, adviceFromLog),
         ...(reportsWithSentence.length === 1 ? { node } : {}),
+        subjects: [...reportsWithSentence.map(({ name }) => name), ...listNamedNodes(sentence ?? '', reports)],
       };
     });
   });

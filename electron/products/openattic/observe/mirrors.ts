@@ -44,7 +44,8 @@ export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly Ent
 
 /** Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. */
 export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
-  return listSides(agents)
+  const sides = listSides(agents);
+  return sides
     .filter(({ answers, connection, disk }) => {
       const hasCompleteData = disk !== 'Inconsistent';
       const isWaitingForPeer = connection === 'WFConnection';
@@ -57,5 +58,6 @@ export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly War
       fix:
         connection === 'StandAlone' ? `On ${node}: \`drbdadm connect ${name}\`` : 'Start or reconnect the other host.',
       node,
+      subjects: [name, ...sides.filter((side) => side.name === name && side.node !== node).map((side) => side.node)],
     }));
 }

@@ -98,7 +98,13 @@ function buildSplitBrainWarnings(
   const foreignPrimary = listForeignServers(servers).find((node) => leaders.includes(node));
   if (foreignPrimary !== undefined)
     return [
-      { code: 'database/split', message, database: id, followsFrom: { code: 'replica/foreign', node: foreignPrimary } },
+      {
+        code: 'database/split',
+        message,
+        database: id,
+        subjects: leaders,
+        followsFrom: { code: 'replica/foreign', node: foreignPrimary },
+      },
     ];
   return [
     {
@@ -107,6 +113,7 @@ function buildSplitBrainWarnings(
       fix: `${isAnyPrimaryCut ? 'Reconnect them. Then keep' : 'Keep'} ${newestPrimary}, which was promoted last: ${quoteRemedy(lab, rejoinRemedy)}. If ${olderPrimaries[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
       remedies: isAnyPrimaryCut ? [] : [rejoinRemedy],
       database: id,
+      subjects: leaders,
     },
   ];
 }
@@ -129,6 +136,7 @@ function buildHungPrimaryWarning(node: string, { lab, database, servers }: Postg
     ),
     remedies: [...restartAdvice.remedies, ...(promoteRemedy === undefined ? [] : [promoteRemedy])],
     database: database.id,
+    subjects: [node],
   };
 }
 
@@ -167,6 +175,7 @@ function buildNoPrimaryWarnings(
       message: `${causeSentence} ${serversNote}`,
       ...advice,
       database: id,
+      subjects: [...quorum.leaders, ...stoppedNodes],
       ...(isBeingSetUp ? { unfinished: true } : {}),
     },
   ];
@@ -209,6 +218,7 @@ function buildStandbyWarnings(
       ...advice,
       node,
       database: database.id,
+      subjects: replica.sync?.node == null ? [] : [replica.sync.node],
     },
   ];
 }
