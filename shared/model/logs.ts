@@ -12,6 +12,8 @@ export interface LogLine {
    * file's last change.
    */
   readonly untimed?: true;
+  /** Set if the line says nothing about a fault: it is a periodic statistic, or a reaction to Quorate's own probes. */
+  readonly isRoutine?: true;
   readonly node: string;
   /** The name that the recipe gives the log, e.g. `ovn-northd`. */
   readonly file: string;

@@ -26,7 +26,7 @@ const levelFormat: LogFormat = {
  * The log file with the output of a service. runit's `svlogd -ttt` writes a timestamp such as
  * `2026-12-26T16:20:08.12345 ` before each line.
  */
-export const describeServiceLog = (name: string): LogFile => ({
+const describeServiceLog = (name: string): LogFile => ({
   name,
   path: `/var/log/services/${name}/current`,
   format: { ...levelFormat, timestampPattern: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
@@ -36,7 +36,7 @@ export const describeServiceLog = (name: string): LogFile => ({
  * Lists the log files of a recipe folder: the output of each service, then the files under the recipe's `logs`. In the
  * latter, only an ISO 8601 timestamp at the start of a line is recognised.
  */
-export function listRecipeLogs({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
+export function listRecipeLogs({ services, logs, routine }: RecipeFile): readonly LogFile[] {
   // Matches e.g. `2026-12-26T16:20:08Z `, `2026-12-26 16:20:08.123 UTC ` and `[2026-12-26 16:20:08,123] `.
   const isoTimePattern = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
   return [
@@ -47,5 +47,5 @@ export function listRecipeLogs({ services, logs }: Pick<RecipeFile, 'services' |
       ...(user === null ? {} : { owner: user }),
       format: { ...levelFormat, timestampPattern: isoTimePattern },
     })),
-  ];
+  ].map((log) => ({ ...log, format: { ...log.format, routinePatterns: routine } }));
 }

@@ -1,5 +1,6 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LogLevel, LogLine } from '../../../shared/model/logs.ts';
+import { containsPattern } from '../../../shared/text/matches.ts';
 
 /** A log that the nodes of a recipe can have. */
 export interface LogFile {
@@ -29,6 +30,8 @@ export interface LogFormat {
    * level of the line before it.
    */
   readonly levelsByName?: Readonly<Record<string, LogLevel | 'same'>>;
+  /** Parts of the lines that get `LogLine.isRoutine`. `*` stands for any characters. */
+  readonly routinePatterns?: readonly string[];
 }
 
 /** A line that has no time or level of its own inherits it from the line before. */
@@ -66,12 +69,18 @@ export function parseLogLines(
   const fallback: LogTimeAndLevel = { level: 'info', at: splitLines.find(({ at }) => at !== null)?.at ?? modifiedAt };
   // In a format without timestamps, all lines get the default.
   let current = format.timestampPattern === undefined ? fallback : (previousLine ?? fallback);
+  let isRoutine = false;
   return splitLines.map(({ at, text: rest }): LogLine => {
     const levelName = format.levelPattern?.exec(rest)?.[1]?.toLowerCase() ?? '';
     const namedLevel = Object.hasOwn(format.levelsByName ?? {}, levelName) ? format.levelsByName?.[levelName] : 'info';
     const continuesPreviousLine = at === null || namedLevel === 'same' || namedLevel === undefined;
     current = { at: at ?? current.at, level: continuesPreviousLine ? current.level : namedLevel };
-    return { at: current.at, ...(at === null ? { untimed: true } : {}), node, file, level: current.level, text: rest };
+    // A line without a timestamp does not inherit this, since a program prints such lines when it crashes.
+    isRoutine =
+      (namedLevel === 'same' && isRoutine) ||
+      format.routinePatterns?.some((pattern) => containsPattern(rest, pattern)) === true;
+    const flags = { ...(at === null && { untimed: true as const }), ...(isRoutine && { isRoutine: true as const }) };
+    return { at: current.at, ...flags, node, file, level: current.level, text: rest };
   });
 }
 

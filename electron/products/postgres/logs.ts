@@ -24,5 +24,21 @@ export const postgresServerLog: LogFile = {
       statement: 'same',
       query: 'same',
     },
+    routinePatterns: [
+      'LOG:  checkpoint starting',
+      'LOG:  checkpoint complete',
+      'LOG:  restartpoint starting',
+      'LOG:  restartpoint complete',
+      'LOG:  recovery restart point at',
+      'LOG:  automatic vacuum of',
+      'LOG:  automatic analyze of',
+      // The observer's session, which connects as postgres to the database postgres, and retries several times a second.
+      'postgres@postgres FATAL:  the database system is',
+      'postgres@postgres FATAL:  terminating connection due to administrator command',
+      // A probe that times out or is cancelled hangs up.
+      'LOG:  could not receive data from client: Connection reset by peer',
+      'LOG:  could not send data to client: Broken pipe',
+      'FATAL:  connection to client lost',
+    ],
   },
 };

@@ -21,3 +21,9 @@ it('keeps only the latest kinds', () => {
   tallies.add(times.map((at) => ({ at, node: 'node-1', file: 'a', level: 'info', text: toWord(at) })));
   expect(tallies.list().map(({ firstAt }) => firstAt)).toEqual(times.slice(-maxKindsPerNode));
 });
+
+it('counts no routine line', () => {
+  const tallies = new KindTallies();
+  tallies.add([{ at: 0, node: 'node-1', file: 'a', level: 'error', text: 'client hung up', isRoutine: true }]);
+  expect(tallies.list()).toEqual([]);
+});

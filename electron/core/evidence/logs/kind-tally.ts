@@ -46,7 +46,7 @@ export class KindTallies {
     const changedKeys = new Set<string>();
     for (const line of lines) {
       const isStackFrame = line.untimed === true && /^\s/.test(line.text);
-      if (isStackFrame || line.level === 'debug') continue;
+      if (isStackFrame || line.level === 'debug' || line.isRoutine) continue;
       const key = getKindKey(line);
       const earlier = this.#tallyByKey.get(key) ?? { ...getLineTraits(line), count: 0, firstAt: line.at, times: [] };
       const isNewMoment = line.at - (earlier.times.at(-1) ?? -Infinity) >= sameMomentMs;

@@ -145,6 +145,11 @@ const topLevelKeysShape = section(
       [],
       'Known error messages of the product, with what they mean and what repairs them. Quorate shows this in warnings.',
     ),
+    routine: optional(
+      listShape(strictLineShape(200), 'a list of texts', { max: 40 }),
+      [],
+      "Parts of log lines that say nothing about a fault, such as periodic statistics, and the server's reactions to the status script and the probes. Quorate never quotes these lines as evidence. `*` stands for any characters.",
+    ),
     troubles: optional(
       troublesShape,
       [],

@@ -73,6 +73,8 @@ export interface RecipeFile {
   readonly console: readonly string[];
   readonly tests: readonly FileTest[];
   readonly causes: readonly FileCause[];
+  /** Parts of the log lines that are no evidence of a fault. */
+  readonly routine: readonly string[];
   /** The troubles that the recipe itself declares, without the generic ones. */
   readonly troubles: readonly Trouble[];
   readonly variants: readonly HealthyVariant[];

@@ -206,3 +206,19 @@ it('does not explain a disabled service by an error from long before it stopped'
   const { warnings } = await shown(lab);
   expect(warnings).toMatchObject([{ code: 'replica/lost', fix: expect.stringContaining('systemctl enable raft') }]);
 });
+
+it('quotes the reason of the last failed start, and not an error of the shutdown before it', async () => {
+  const lab = new StatusLab(raft());
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1));
+  lab.services = 'down: /etc/service/raft: 1s, normally up, want up; run: log: (pid 9) 50s';
+  const reason = 'cat: /etc/missing.conf: No such file or directory';
+  lab.log = logged('ERROR serving failed: Server closed', 1500) + logged(reason, 1000) + logged(reason);
+  expect((await shown(lab)).warnings).toMatchObject([{ code: 'replica/crashing', quote: { text: reason } }]);
+});
+
+it('quotes no line that the recipe calls routine', async () => {
+  const lab = new StatusLab({ ...raft(), routine: ['client * hung up'] });
+  lab.says = (_, n) => (n === 3 ? 'hangs' : buildRaftStatus(n, 1));
+  lab.log = logged('ERROR cannot sync') + logged('ERROR client 127.0.0.1 hung up');
+  expect((await shown(lab)).warnings).toMatchObject([{ code: 'status/failed', quote: { text: 'ERROR cannot sync' } }]);
+});

@@ -138,7 +138,7 @@ function listRecentLines({ serviceReport, service, lastHealthyAt }: NodeSymptom)
   const stateSince = isSteady ? serviceReport.at - serviceState.secondsInState * 1000 - marginMs : 0;
   // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
   const since = Math.max(serviceReport.at - maxLogAgeMs, stateSince, (lastHealthyAt ?? 0) - 5000);
-  return serviceReport.logLines.filter(({ at }) => at >= since);
+  return serviceReport.logLines.filter(({ at, isRoutine }) => at >= since && !isRoutine);
 }
 
 /**
@@ -150,7 +150,7 @@ export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
   const serviceState = serviceReport?.services.get(service ?? '');
   const hasExited = serviceState !== undefined && (serviceState.pid === null || serviceState.isCrashing);
   // A service's log file has the name of the service.
-  const serviceLines = serviceReport?.logLines.filter(({ file }) => file === service) ?? [];
+  const serviceLines = serviceReport?.logLines.filter(({ file, isRoutine }) => file === service && !isRoutine) ?? [];
   const line = hasExited ? findExitReason(serviceLines) : findLastError(listRecentLines(symptom));
   return line === undefined ? null : simplifyJsonQuote(quoteLogLine(line));
 }
@@ -164,7 +164,13 @@ const findLastError = (lines: readonly LogLine[]) =>
  */
 function findExitReason(serviceLines: readonly LogLine[]): LogLine | undefined {
   const lastLineAt = serviceLines.at(-1)?.at ?? 0;
-  const finalLines = serviceLines.filter(({ at }) => lastLineAt - at <= exitReasonWindowMs);
+  const recentLines = serviceLines.filter(({ at }) => lastLineAt - at <= exitReasonWindowMs);
+  // A service that keeps exiting ends each run with the same line. Earlier errors, e.g. of its shutdown, are unrelated.
+  const lastText = recentLines.at(-1)?.text;
+  const previousRunEnd = recentLines.findLastIndex(
+    ({ at, text }) => lastLineAt - at > sameMessageWindowMs && text === lastText,
+  );
+  const finalLines = recentLines.slice(previousRunEnd + 1);
   const likelyReason = finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))];
   const isInformational = likelyReason !== undefined && /\b(?:info|notice)\b/i.test(likelyReason.text);
   return findLastError(finalLines) ?? (isInformational ? undefined : likelyReason);
