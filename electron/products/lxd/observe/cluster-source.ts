@@ -1,6 +1,6 @@
-import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import { requestDaemon, type DaemonRequest } from './daemon-request.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { ClusterQuery } from './cluster-query.ts';
@@ -87,14 +87,8 @@ export class ClusterSource {
       daemon: DaemonSource,
       timeoutMs: number,
     ): Promise<GlobalDatabaseContents['instanceStatuses']> => {
-      try {
-        return readInstanceStatuses(
-          await sendRequest(daemon, { path: '/1.0/instances?recursion=1&all-projects=true', timeoutMs }),
-        );
-      } catch (error) {
-        if (!(error instanceof LabError)) throw error;
-        return {};
-      }
+      const response = sendRequest(daemon, { path: '/1.0/instances?recursion=1&all-projects=true', timeoutMs });
+      return (await tryRead(response.then(readInstanceStatuses))) ?? {};
     };
   }
 

@@ -292,16 +292,8 @@ export class DaemonSource extends PolledSource {
   /** Whether the daemon is ready. It rejects `/internal/ready` until it serves requests. */
   async #queryReady(): Promise<boolean> {
     const { sockets, sources } = this.options;
-    try {
-      await requestDaemon(sockets, sources.socketPath, {
-        path: '/internal/ready',
-        timeoutMs: timingMs.responseTimeout,
-      });
-      return true;
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return false;
-    }
+    const request = { path: '/internal/ready', timeoutMs: timingMs.responseTimeout };
+    return (await tryRead(requestDaemon(sockets, sources.socketPath, request).then(() => true))) ?? false;
   }
 
   /**
@@ -341,14 +333,9 @@ export class DaemonSource extends PolledSource {
     this.#hasReadLocalDatabaseFile = true;
     // The local database contains the Raft servers that the daemon knew. It is an SQLite file, so reading it takes a
     // command.
-    try {
-      const { exitCode, stdout } = await engine.exec(nodeId, localDatabaseCommand(sources.localDatabasePath), {
-        timeoutMs: timingMs.commandTimeout,
-      });
-      if (exitCode === 0) this.#localDatabase = parseLocalDatabaseOutput(stdout);
-    } catch (execError) {
-      if (!(execError instanceof LabError)) throw execError;
-    }
+    const command = localDatabaseCommand(sources.localDatabasePath);
+    const result = await tryRead(engine.exec(nodeId, command, { timeoutMs: timingMs.commandTimeout }));
+    if (result?.exitCode === 0) this.#localDatabase = parseLocalDatabaseOutput(result.stdout);
   }
 
   /** Reads the term and the vote from the two metadata files of the dqlite server. */

@@ -1,6 +1,6 @@
-import { LabError } from '../../../../shared/errors.ts';
 import { readStringColumn } from '../../../../shared/ovsdb/rows.ts';
 import type { AccessContext } from '../../../core/recipes/client-access.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
 import { parseEndpoint } from '../observe/routes/endpoints.ts';
 import { parseOvsdbSyncStatus, type SyncStatus } from '../observe/sync/status.ts';
@@ -22,12 +22,8 @@ export async function readAgreedUpstream(
     const response = await requestLocally(sockets, controlSocket, 'ovsdb-server/sync-status');
     return { address, ...parseOvsdbSyncStatus(readStringColumn(response)) };
   });
-  try {
-    return findAgreedUpstream(await Promise.all(servers), members, route);
-  } catch (error) {
-    if (error instanceof LabError) return null;
-    throw error;
-  }
+  const statuses = await tryRead(Promise.all(servers));
+  return statuses === undefined ? null : findAgreedUpstream(statuses, members, route);
 }
 
 /**

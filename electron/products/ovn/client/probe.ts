@@ -9,6 +9,7 @@ import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { ClientProbe, ClientTarget, ClientAttempt, ClientFailure } from '../../../core/observers/client-probe.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
 import { listCertificateCauses, suggestListenerRepair, type OvsdbClients } from './causes.ts';
 import { readListeners } from './listeners.ts';
@@ -201,12 +202,7 @@ export function createOvsdbProbe(
  * for clients.
  */
 async function readCertificate(sockets: NodeSockets, path: string): Promise<string | null> {
-  try {
-    return (await readNodeFile(sockets, `file:${path}`, 1000 * sockets.timeoutFactor))?.toString() ?? null;
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    return null;
-  }
+  return (await tryRead(readNodeFile(sockets, `file:${path}`, 1000 * sockets.timeoutFactor)))?.toString() ?? null;
 }
 
 /**

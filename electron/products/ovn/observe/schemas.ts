@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import { LabError } from '../../../../shared/errors.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { JsonRpcSession } from '../../../../shared/ovsdb/session.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
@@ -10,6 +9,7 @@ import { tryParseJson } from '../../../lib/state/state-file.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import type { ObservedOvnDatabase } from './ovsdb/database-server.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 
 /** The timeout for reading a schema. */
 const readTimeoutMs = 5000;
@@ -77,17 +77,14 @@ export class SchemaCheck implements ObserverPart {
     const session = new JsonRpcSession(database.name, sockets.open(database.socket), nodeTimers);
     const timeoutMs = readTimeoutMs * sockets.timeoutFactor;
     this.#isReading = true;
-    const schemas = await Promise.all([
+    const reads = Promise.all([
       session.call('get_schema', [database.name], timeoutMs),
       readNodeFile(sockets, `file:${this.#installedSchemaFile}`, timeoutMs).then((file) =>
         tryParseJson(file?.toString() ?? ''),
       ),
-    ]).catch((error: unknown) => {
-      // An unresponsive server has its own warning. Once it responds, its tables are reloaded, which repeats this
-      // check.
-      if (error instanceof LabError) return [];
-      throw error;
-    });
+    ]);
+    // An unresponsive server has its own warning. Once it responds, its tables are reloaded, which repeats this check.
+    const schemas = (await tryRead(reads)) ?? [];
     session.close();
     if (this.#checkedTables !== tables) return;
     const [served, installed] = schemas.flatMap((schema) => (v.is(objectWithVersion, schema) ? schema.version : []));

@@ -1,4 +1,3 @@
-import { LabError } from '../../../../shared/errors.ts';
 import { readFreeBytes } from '../../../engines/nodes/free-space.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
@@ -10,15 +9,8 @@ const readTimeoutMs = 3000;
 
 /** Reads a file as the user postgres. Returns null if it does not exist, and undefined if it cannot be read. */
 export async function readServerFile(sockets: NodeSockets, path: string): Promise<string | null | undefined> {
-  try {
-    return (
-      (await readNodeFile(sockets, `file-as:postgres:${path}`, readTimeoutMs * sockets.timeoutFactor))?.toString() ??
-      null
-    );
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    return undefined;
-  }
+  const reading = readNodeFile(sockets, `file-as:postgres:${path}`, readTimeoutMs * sockets.timeoutFactor);
+  return tryRead(reading.then((file) => file?.toString() ?? null));
 }
 
 /** Whether PostgreSQL's data directory has this file, or null if it cannot be read. */

@@ -3,6 +3,7 @@ import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { listOptionValues } from '../../../../core/observers/running-programs.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
 import { DaemonProcess, type OvnDaemon, type UnresponsiveReason } from './daemon-process.ts';
 
 const isUnresponsiveReason = (value: JsonRpcSession | number | UnresponsiveReason): value is UnresponsiveReason =>
@@ -64,28 +65,17 @@ export class DaemonConnection {
 
   /** Finds out why a daemon has not responded, by inspecting its process only. */
   async diagnose(): Promise<UnresponsiveReason> {
-    try {
-      const pidOrReason = await this.#process.find();
-      return isUnresponsiveReason(pidOrReason) ? pidOrReason : 'silent';
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return 'silent';
-    }
+    const pidOrReason = (await tryRead(this.#process.find())) ?? 'silent';
+    return isUnresponsiveReason(pidOrReason) ? pidOrReason : 'silent';
   }
 
   /** Reads the run script of the daemon's service. Null if runit has not started its process, or that is unknown. */
   async readRunScript(): Promise<string | null> {
     const { service } = this.daemon;
     if (service === undefined) return null;
-    try {
-      const [supervisedPid, script = null] = await Promise.all(
-        ['supervise/pid', 'run'].map((name) => this.#process.readFile(`/etc/service/${service}/${name}`)),
-      );
-      return Number(supervisedPid) === this.#lastRespondingPid ? script : null;
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return null;
-    }
+    const reads = ['supervise/pid', 'run'].map((name) => this.#process.readFile(`/etc/service/${service}/${name}`));
+    const [supervisedPid, script = null] = (await tryRead(Promise.all(reads))) ?? [];
+    return Number(supervisedPid) === this.#lastRespondingPid ? script : null;
   }
 
   close(): void {

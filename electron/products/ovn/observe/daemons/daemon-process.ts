@@ -1,9 +1,9 @@
-import { LabError } from '../../../../../shared/errors.ts';
 import { findPrograms, readRunningPrograms } from '../../../../core/observers/running-programs.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
 import { parseProcessStat } from '../../../../lib/process-stat.ts';
 import { readRunitWantedState } from '../../../../core/observers/runit-state.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
 
 /** A daemon of OVN or Open vSwitch in a node. */
 export interface OvnDaemon {
@@ -72,11 +72,11 @@ export class DaemonProcess {
     // A node has several processes of ovsdb-server, which their name does not tell apart.
     if (program === 'ovsdb-server') return undefined;
     if (this.#lastSearch !== null && Date.now() - this.#lastSearch.at < searchIntervalMs) return this.#lastSearch.pid;
-    const running = await readRunningPrograms(this.sockets, this.timeoutMs).catch((error: unknown) => {
-      if (!(error instanceof LabError)) throw error;
-      // The pid file then has the last word.
-      return { programs: [], listeners: [] };
-    });
+    // If this read fails, the pid file has the last word.
+    const running = (await tryRead(readRunningPrograms(this.sockets, this.timeoutMs))) ?? {
+      programs: [],
+      listeners: [],
+    };
     // A daemon that is about to write the usual pid file is still starting. With `--monitor`, the daemon is the child.
     const usualOptions = new Set(['--pidfile', `--pidfile=${runFolder}/${program}.pid`]);
     const daemon = findPrograms(running, program).findLast(

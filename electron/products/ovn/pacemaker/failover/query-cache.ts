@@ -1,8 +1,8 @@
 import * as v from 'valibot';
-import { LabError } from '../../../../../shared/errors.ts';
 import type { NodeAccess } from '../../../../engines/node-access.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
 import type { ClusterQueryResult } from './cluster-query.ts';
 
 /**
@@ -32,16 +32,9 @@ export async function readCachedQueryResults(
   clusterState: string,
   timeoutMs: number,
 ): Promise<ClusterQueryResults> {
-  try {
-    const cached = v.safeParse(
-      cacheFileSchema,
-      (await readNodeFile(sockets, `file:${cachePath}`, timeoutMs))?.toString(),
-    );
-    return cached.success && cached.output.state === clusterState ? cached.output.answers : {};
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    return {};
-  }
+  const file = await tryRead(readNodeFile(sockets, `file:${cachePath}`, timeoutMs));
+  const cached = v.safeParse(cacheFileSchema, file?.toString());
+  return cached.success && cached.output.state === clusterState ? cached.output.answers : {};
 }
 
 /**
@@ -54,10 +47,7 @@ export async function writeCachedQueryResults(
   clusterState: string,
   results: ClusterQueryResults,
 ): Promise<void> {
-  try {
-    const stdin = JSON.stringify({ state: clusterState, answers: results });
-    await engine.exec(containerId, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeoutMs: 10_000 });
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-  }
+  const stdin = JSON.stringify({ state: clusterState, answers: results });
+  const argv = ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'];
+  await tryRead(engine.exec(containerId, argv, { stdin, timeoutMs: 10_000 }));
 }

@@ -1,6 +1,6 @@
-import { LabError } from '../../../../../shared/errors.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
 
 const configFile = '/etc/haproxy/haproxy.cfg';
 const timingMs = { interval: 3000, timeout: 3000 };
@@ -36,15 +36,10 @@ export class HaproxyConfigCheck implements ObserverPart {
     const { lab, node } = this;
     const { id = '', timeoutFactor = 1 } = lab.nodes.findByName(node) ?? {};
     this.#isChecking = true;
-    let text: string | undefined;
-    try {
-      const options = { timeoutMs: timingMs.timeout * timeoutFactor };
-      const { exitCode, stderr } = await lab.engine.exec(id, ['haproxy', '-c', '-f', configFile], options);
-      if (exitCode !== 0) text = /^\[ALERT\] +\(\d+\) : (.*)/m.exec(stderr)?.[1];
-    } catch (error) {
-      // The node has stopped in the meantime, which the view shows anyway.
-      if (!(error instanceof LabError)) throw error;
-    }
+    const options = { timeoutMs: timingMs.timeout * timeoutFactor };
+    // This fails if the node has stopped in the meantime, which the view shows anyway.
+    const result = await tryRead(lab.engine.exec(id, ['haproxy', '-c', '-f', configFile], options));
+    const text = result && result.exitCode !== 0 ? /^\[ALERT\] +\(\d+\) : (.*)/m.exec(result.stderr)?.[1] : undefined;
     this.#error = text === undefined ? null : { node, text };
     this.#checkedAt = lab.now();
     this.#isChecking = false;

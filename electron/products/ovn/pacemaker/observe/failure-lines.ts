@@ -1,8 +1,8 @@
-import { LabError } from '../../../../../shared/errors.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import { quoteLogLine } from '../../../../core/recipes/causes.ts';
 import { parseLogLines } from '../../../../core/recipes/log-file.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
 import { pacemakerLog } from '../logs.ts';
 import { getFailedResourceId, type FailedResourceAction } from './crm-mon.ts';
 
@@ -75,14 +75,8 @@ export class FailureLines implements ObserverPart {
       `operation for ${getFailedResourceId(failure)} on ${failure.node}: `,
       pacemakerLog.path,
     ];
-    try {
-      return (
-        await this.lab.engine.exec(containerId, argv, { timeoutMs: searchTimeoutMs, signal: this.#abortOnClose.signal })
-      ).stdout;
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return '';
-    }
+    const options = { timeoutMs: searchTimeoutMs, signal: this.#abortOnClose.signal };
+    return (await tryRead(this.lab.engine.exec(containerId, argv, options)))?.stdout ?? '';
   }
 }
 
