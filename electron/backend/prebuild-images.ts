@@ -1,4 +1,3 @@
-import { LabError } from '../../shared/errors.ts';
 import { findBlockingNote } from '../../shared/model/engine.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
 import { buildImagesInOrder, listPrebuiltImages } from '../core/recipes/node-images.ts';
@@ -6,6 +5,7 @@ import { sidecarImageName, type Images } from '../engines/images/images.ts';
 import { runPreflight } from '../engines/images/run-preflight.ts';
 import { lacksLinkChecks } from '../engines/preflight.ts';
 import type { EngineTargets } from '../engines/routing/engine-targets.ts';
+import { tryRead } from '../lib/try-read.ts';
 
 /** The services that {@link prebuildAppImages} uses. */
 export interface PrebuildDeps {
@@ -39,9 +39,7 @@ export async function prebuildAppImages({ targets, images, recipes }: PrebuildDe
   };
   await Promise.all([
     buildImagesInOrder(listPrebuiltImages(recipes).slice(0, setting === 'yes' ? undefined : 1), prebuild, signal),
-    runPreflightIfDue().catch((error: unknown) => {
-      // The check is then still due, and the first deploy runs it.
-      if (!(error instanceof LabError)) throw error;
-    }),
+    // If it fails, the check is still due, and the first deploy runs it.
+    tryRead(runPreflightIfDue()),
   ]);
 }

@@ -1,5 +1,5 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { tryRead } from '../../lib/try-read.ts';
 
 /** The exit codes for a program that does not exist: 127 from shells and most engines, and 126 from Docker 20.10. */
 export const missingCommandExitCodes: readonly number[] = [126, 127];
@@ -24,13 +24,8 @@ export async function readMissingCommandAdvice(
   name: string,
   options: { readonly environment: Readonly<Record<string, string>>; readonly signal: AbortSignal },
 ): Promise<string> {
-  try {
-    const command = ['/usr/local/lib/quorate/explain-missing-command', name];
-    const { exitCode, stdout } = await engine.exec(nodeId, command, { ...options, timeoutMs: 10_000 });
-    return exitCode === 0 ? stdout : '';
-  } catch (error) {
-    // The caller must still return the exit code of the user's command.
-    if (error instanceof LabError) return '';
-    throw error;
-  }
+  const command = ['/usr/local/lib/quorate/explain-missing-command', name];
+  // If this fails, the caller must still return the exit code of the user's command.
+  const result = await tryRead(engine.exec(nodeId, command, { ...options, timeoutMs: 10_000 }));
+  return result?.exitCode === 0 ? result.stdout : '';
 }

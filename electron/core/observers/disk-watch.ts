@@ -1,4 +1,3 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
 import { describeDiskFaults, type DiskFaults } from '../../../shared/model/disk.ts';
@@ -6,6 +5,7 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
 import { diskFaultFiles, parseDiskFaults } from '../../engines/nodes/disk-files.ts';
 import { readNodeFile } from '../../engines/nodes/read-file.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { ObservedLab, SourceOptions } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
 import { PolledSource } from './polled-source.ts';
@@ -106,13 +106,10 @@ class DiskSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     const { sockets } = this.options;
-    try {
-      const file = await readNodeFile(sockets, `file:${diskFaultFiles.faults}`, readTimeoutMs * sockets.timeoutFactor);
-      this.#faults = parseDiskFaults(file?.toString() ?? '');
-    } catch (error) {
-      // The other sources report a node that does not respond.
-      if (!(error instanceof LabError)) throw error;
-    }
+    const timeoutMs = readTimeoutMs * sockets.timeoutFactor;
+    const file = await tryRead(readNodeFile(sockets, `file:${diskFaultFiles.faults}`, timeoutMs));
+    // The other sources report a node that does not respond.
+    if (file !== undefined) this.#faults = parseDiskFaults(file?.toString() ?? '');
   }
 
   protected getPollIntervalMs(): number {

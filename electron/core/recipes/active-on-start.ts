@@ -1,5 +1,5 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { Recipe } from './recipe.ts';
 
 /**
@@ -15,10 +15,6 @@ export async function readDatabasesActiveOnStart(
     const bytes = await engine.copyFrom(containerId, path);
     return bytes === null ? null : new TextDecoder().decode(bytes);
   };
-  try {
-    return (await recipe.listDatabasesStartingAsPrimary?.(readFile)) ?? [];
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    return null;
-  }
+  if (recipe.listDatabasesStartingAsPrimary === undefined) return [];
+  return (await tryRead(recipe.listDatabasesStartingAsPrimary(readFile))) ?? null;
 }

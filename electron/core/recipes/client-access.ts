@@ -1,8 +1,8 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { ClientProxy, ClientSpec } from '../../engines/clients.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import { readRunningPrograms, type RunningPrograms } from '../observers/running-programs.ts';
 
 /** The folder of a client node that has the certificates and other files for its drivers. */
@@ -50,8 +50,5 @@ export const findClientPort = async (lab: AccessContext): Promise<number | undef
 const programsTimeoutMs = 5000;
 
 /** Reads what runs and listens in `lab.node`. Returns null if it does not respond; an inspection asks all members. */
-export const readMemberPrograms = (lab: AccessContext): Promise<RunningPrograms | null> =>
-  readRunningPrograms(lab.sockets, programsTimeoutMs).catch((error: unknown) => {
-    if (error instanceof LabError) return null;
-    throw error;
-  });
+export const readMemberPrograms = async (lab: AccessContext): Promise<RunningPrograms | null> =>
+  (await tryRead(readRunningPrograms(lab.sockets, programsTimeoutMs))) ?? null;

@@ -1,8 +1,8 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LogLine } from '../../../shared/model/logs.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { WatchedNode } from '../observers/node-sources.ts';
 import type { ObservedLab, ObserverPart } from '../observers/observed-lab.ts';
 import { quoteLogLine } from './causes.ts';
@@ -165,14 +165,9 @@ export class ServicePoller implements ObserverPart {
     const { engine, nodes } = this.lab;
     const { id = '', timeoutFactor = 1 } = nodes.findByName(node) ?? {};
     const ownerAndPathArgs = this.logs.flatMap(({ owner = '', path }) => [owner, path]);
-    try {
-      const argv = ['sh', '-c', statusAndLogsScript, 'sh', ...ownerAndPathArgs];
-      const { stdout, timedOut } = await engine.exec(id, argv, { timeoutMs: pollTimeoutMs * timeoutFactor });
-      return timedOut ? null : stdout;
-    } catch (error) {
-      if (error instanceof LabError) return null;
-      throw error;
-    }
+    const argv = ['sh', '-c', statusAndLogsScript, 'sh', ...ownerAndPathArgs];
+    const result = await tryRead(engine.exec(id, argv, { timeoutMs: pollTimeoutMs * timeoutFactor }));
+    return result === undefined || result.timedOut ? null : result.stdout;
   }
 }
 

@@ -1,6 +1,7 @@
 import { LabError, toWireError, type ErrorCode } from '../../../shared/errors.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { StepRecord } from '../steps/execution-record.ts';
 
 const timeoutCodes: readonly ErrorCode[] = ['step/timeout', 'command/timeout'];
@@ -25,11 +26,8 @@ export async function addFailureCause(
   const wordsInMessage = error.message.split(/[^\w-]+/);
   const isInvolved = (node: string) =>
     (failedStep !== undefined && concernsNode(failedStep, node)) || wordsInMessage.includes(node);
-  const warnings = await readWarnings().catch((thrown: unknown) => {
-    // If the lab cannot be observed, report the step's own error.
-    if (thrown instanceof LabError) return [];
-    throw thrown;
-  });
+  // If the lab cannot be observed, report the step's own error.
+  const warnings = (await tryRead(readWarnings())) ?? [];
   const causeWarning = warnings.find(
     (warning) =>
       warning.quote !== undefined && !isInformationalWarning(warning) && isInvolved(warning.node ?? warning.quote.node),

@@ -1,4 +1,4 @@
-import { LabError } from '../../../shared/errors.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { DockerApi } from './api.ts';
 import { retryWhileErrorMatches } from './networks.ts';
 
@@ -28,13 +28,8 @@ export async function measureVolumeSizes(api: Pick<DockerApi, 'json'>): Promise<
       purpose: 'measure the volumes',
       timeout: timeoutMs,
     });
-  try {
-    // Docker 20.10 measures for one client at a time, and refuses the others.
-    const { Volumes: volumes } = await retryWhileErrorMatches(/already running/, timeoutMs, request);
-    const sizes = (volumes ?? []).map(({ Name: name, UsageData: usage }) => [name, usage?.Size ?? -1] as const);
-    return new Map(sizes.filter(([, size]) => size >= 0));
-  } catch (error) {
-    if (error instanceof LabError) return new Map();
-    throw error;
-  }
+  // Docker 20.10 measures for one client at a time, and refuses the others.
+  const volumes = (await tryRead(retryWhileErrorMatches(/already running/, timeoutMs, request)))?.Volumes ?? [];
+  const sizes = volumes.map(({ Name: name, UsageData: usage }) => [name, usage?.Size ?? -1] as const);
+  return new Map(sizes.filter(([, size]) => size >= 0));
 }

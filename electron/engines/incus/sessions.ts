@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { WebSocket } from 'ws';
-import { LabError } from '../../../shared/errors.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { FoundNode } from '../found-resources.ts';
 import { execMarkVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 import { ExecStream, type ExecSockets } from './exec-stream.ts';
@@ -159,17 +159,11 @@ function trackExitCode(
   const fetchExitCode = async () => {
     if (hasRequestedExitCode) return;
     hasRequestedExitCode = true;
-    try {
-      const { metadata } = await api.waitForOperation(operationId, {
-        purpose: 'read the exit code of a command',
-        timeout: exitCodeTimeoutMs,
-      });
-      const code = metadata?.['return'];
-      status = { running: false, code: typeof code === 'number' ? code : null };
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      status = { running: false, code: null };
-    }
+    const operation = await tryRead(
+      api.waitForOperation(operationId, { purpose: 'read the exit code of a command', timeout: exitCodeTimeoutMs }),
+    );
+    const code = operation?.metadata?.['return'];
+    status = { running: false, code: typeof code === 'number' ? code : null };
   };
   // `over` is emitted when the command has exited. `close` can come without it if the stream is destroyed.
   stream.once('over', () => void fetchExitCode());

@@ -1,4 +1,4 @@
-import { LabError } from '../../../shared/errors.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import type { NodeSockets } from './node-sockets.ts';
 import { readNodeFile } from './read-file.ts';
 
@@ -11,14 +11,9 @@ const timeoutMs = 3000;
  * @returns null if the path does not exist, or the node does not respond
  */
 export async function readFreeBytes(sockets: NodeSockets, path: string, user?: string): Promise<number | null> {
-  try {
-    // The relay in the node treats `space:PATH` and `space-as:USER:PATH` as pseudo-files that contain the number of
-    // free bytes.
-    const pseudoFilePrefix = user === undefined ? 'space' : `space-as:${user}`;
-    const response = await readNodeFile(sockets, `${pseudoFilePrefix}:${path}`, timeoutMs * sockets.timeoutFactor);
-    return response === null ? null : Number(response.toString());
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    return null;
-  }
+  // The relay in the node treats `space:PATH` and `space-as:USER:PATH` as pseudo-files that contain the number of free
+  // bytes.
+  const pseudoFile = user === undefined ? `space:${path}` : `space-as:${user}:${path}`;
+  const response = await tryRead(readNodeFile(sockets, pseudoFile, timeoutMs * sockets.timeoutFactor));
+  return response ? Number(response.toString()) : null;
 }

@@ -8,6 +8,7 @@ import { getSeriesPrefix } from '../../../core/recipes/series.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
 import type { TrialActions } from './trial-actions.ts';
 import { listLabLinks, findPartitionSides } from '../../../../shared/links/reach.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 import { neverCancelled } from '../condition-waiter.ts';
 import { areWritesWorking } from '../checks/writes-work.ts';
 import type { RollbackAttempt } from '../run-trial.ts';
@@ -244,7 +245,7 @@ export class FailoverDriver {
     );
     const rowCounts = await Promise.all(
       candidateClients.map(async ({ node, writeConnection }) => {
-        const rows = await writeConnection.query((connection) => connection.readAllRows()).catch(ignoreLabError);
+        const rows = await tryRead(writeConnection.query((connection) => connection.readAllRows()));
         return { node, count: countTestRows(rows ?? [], trial.record.id) };
       }),
     );
@@ -282,9 +283,4 @@ function countTestRows(rowsBySeries: Iterable<readonly [string, ReadonlySet<unkn
   return [...rowsBySeries]
     .filter(([series]) => getSeriesPrefix(series) === trialId)
     .reduce((sum, [, rows]) => sum + rows.size, 0);
-}
-
-function ignoreLabError(error: unknown): null {
-  if (error instanceof LabError) return null;
-  throw error;
 }

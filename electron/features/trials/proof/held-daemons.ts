@@ -1,6 +1,6 @@
-import { LabError } from '../../../../shared/errors.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
+import { tryRead } from '../../../lib/try-read.ts';
 
 /**
  * A daemon that somebody has stopped or paused by hand. Restarting its node undoes that, so a proof that kills the node
@@ -32,15 +32,8 @@ export async function findStoppedOrPausedDaemons(
   const queries = nodes
     .filter(({ state }) => state === 'running')
     .map(async ({ id, node }) => {
-      try {
-        return parseHeldDaemons(
-          node,
-          (await engine.exec(id, ['sh', '-c', script], { timeoutMs: execTimeoutMs })).stdout,
-        );
-      } catch (error) {
-        if (!(error instanceof LabError)) throw error;
-        return [];
-      }
+      const result = await tryRead(engine.exec(id, ['sh', '-c', script], { timeoutMs: execTimeoutMs }));
+      return result === undefined ? [] : parseHeldDaemons(node, result.stdout);
     });
   return (await Promise.all(queries)).flat();
 }
