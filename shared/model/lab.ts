@@ -8,7 +8,7 @@ import type { MemberView } from './member-view.ts';
 import type { NodeState, NodeView } from './node.ts';
 import type { Millis } from './observed.ts';
 import type { LabRequest } from './request.ts';
-import type { RecoveryCause, Warning } from './warning.ts';
+import type { RecoveryCause, UnconfirmedWarning, Warning } from './warning.ts';
 
 /**
  * How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a
@@ -100,6 +100,8 @@ export interface LabView {
    * before the snapshot.
    */
   readonly saving?: SnapshotPause;
+  /** The conditions that are still being timed, and that no known fault explains. Missing if there are none. */
+  readonly unconfirmed?: readonly UnconfirmedWarning[];
   /** Missing if there are none. The warnings that they explain have `recoversFrom`. */
   readonly recovering?: readonly RecoveringNode[];
   /** The keys (see `getRemedyKey`) of the repairs that have just failed. Missing if there are none. */

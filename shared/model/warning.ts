@@ -63,6 +63,13 @@ export const listSubjects = ({ node, peers = [], waitsFor = [], path, subjects =
   ...subjects,
 ];
 
+/** Whether two warnings report the same problem, even if in other words. */
+export const isSameProblem = (a: Warning, b: Warning): boolean =>
+  a.code === b.code && a.node === b.node && a.database === b.database;
+
+/** A condition that is still being timed. It becomes a warning if it lasts. */
+export type UnconfirmedWarning = Pick<Warning, 'code' | 'message' | 'node' | 'database'>;
+
 /** Refers to another warning of the same lab. A field that is left out matches any value. */
 export type WarningReference = Pick<Warning, 'code' | 'node' | 'database'> & Partial<Pick<Warning, 'message'>>;
 

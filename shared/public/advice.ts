@@ -119,3 +119,15 @@ export interface WarningReference {
   /** Its message. */
   readonly message?: string;
 }
+
+/** A condition that is still being timed. It becomes a warning if it lasts. */
+export interface UnconfirmedWarning {
+  /** The code that the warning would have. */
+  readonly code: string;
+  /** What was observed. */
+  readonly message: string;
+  /** The node that it is about. */
+  readonly node?: string;
+  /** Id of the database that it is about. */
+  readonly database?: string;
+}

@@ -1,5 +1,5 @@
 import type { ClientNode } from './application.ts';
-import type { Remedy, Warning } from './advice.ts';
+import type { Remedy, UnconfirmedWarning, Warning } from './advice.ts';
 import type { Millis, Setting } from './common.ts';
 import type { Database } from './database.ts';
 import type { NodeEvidence } from './evidence.ts';
@@ -40,6 +40,8 @@ export interface Lab {
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
+  /** Conditions that are still being timed, and become warnings if they last. Missing if there are none. */
+  readonly unconfirmed?: readonly UnconfirmedWarning[];
   /** What is new in the logs and files of nodes, those in trouble first. Missing if there is nothing to show. */
   readonly evidence?: readonly NodeEvidence[];
   /**

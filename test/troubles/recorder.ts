@@ -40,6 +40,7 @@ export function recordMoment({ view, ...moment }: JudgedMoment): RecordedMoment 
     network: undefined,
     logical: undefined,
     entities: undefined,
+    unconfirmed: undefined,
   };
   const recorded = { ...moment, ...(moment.kind === 'staged' && { writes: recordWrites(moment.writes) }), observed };
   return JSON.parse(withNeutralNames(JSON.stringify(recorded, jsonReplacer(view.at)), view)) as RecordedMoment;

@@ -1,5 +1,6 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
+import { isSameProblem, type Warning } from '../../../shared/model/warning.ts';
 import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
@@ -79,6 +80,9 @@ class LifeCycle implements ObservedLab {
   /** Suppresses change reports before the first list of nodes, and while the parts process a new list. */
   #isMuted = true;
   #isClosed = false;
+  /** True while the watch is asked what it would report if its problems were due. */
+  #isSupposing = false;
+  #hasWatchSuspects = false;
   #settledAt: Millis | null = null;
   #cancelDelayedView: (() => void) | null = null;
 
@@ -160,9 +164,12 @@ class LifeCycle implements ObservedLab {
       get waiting() {
         return nested.waiting;
       },
+      get hasSuspects() {
+        return nested.#hasSuspects;
+      },
       close: () => nested.close(),
     });
-    return () => nested.current();
+    return () => (this.#isSupposing ? nested.#suppose() : nested.#observe());
   }
 
   follow(nodes: readonly FoundNode[]): void {
@@ -175,9 +182,12 @@ class LifeCycle implements ObservedLab {
     this.reportChange();
   }
 
-  /** Returns the watch's observations. `hasPersisted` lets the watch ignore a problem until it has lasted a while. */
+  /** Returns the watch's observations, with the warnings that are not confirmed yet. */
   current(): Observations {
-    return this.#debouncer.runRound(this.now(), (hasPersisted) => this.#watch.getObservations(hasPersisted));
+    const observations = this.#observe();
+    if (!this.#hasSuspects) return observations;
+    const isNew = (warning: Warning) => !observations.warnings.some((known) => isSameProblem(known, warning));
+    return { ...observations, unconfirmed: this.#suppose().warnings.filter(isNew) };
   }
 
   get settled(): boolean {
@@ -192,5 +202,29 @@ class LifeCycle implements ObservedLab {
     this.#isClosed = true;
     this.#cancelDelayedView?.();
     for (const part of this.#parts) part.close?.();
+  }
+
+  get #hasSuspects(): boolean {
+    return this.#hasWatchSuspects || this.#parts.some(({ hasSuspects }) => hasSuspects === true);
+  }
+
+  /** `hasPersisted` lets the watch ignore a problem until it has lasted a while. */
+  #observe(): Observations {
+    const observations = this.#debouncer.runRound(this.now(), (hasPersisted) =>
+      this.#watch.getObservations(hasPersisted),
+    );
+    this.#hasWatchSuspects = (observations.unconfirmed ?? []).length > 0;
+    return observations;
+  }
+
+  /** Returns what the watch would report if the problems that it is timing were due. */
+  #suppose(): Observations {
+    this.#isSupposing = true;
+    try {
+      const { unconfirmed = [], ...observations } = this.#watch.getObservations(this.#debouncer.isSuspected);
+      return { ...observations, warnings: [...observations.warnings, ...unconfirmed] };
+    } finally {
+      this.#isSupposing = false;
+    }
   }
 }

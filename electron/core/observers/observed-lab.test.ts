@@ -196,3 +196,28 @@ it('gives one view for many answers that contain nothing new, and none if a chan
   await vi.advanceTimersByTimeAsync(5000);
   expect(views).toHaveLength(3);
 });
+
+describe('a problem that is still being timed', () => {
+  beforeEach(() => void vi.useFakeTimers());
+  afterEach(() => void vi.useRealTimers());
+
+  const warning = { code: 'replica/stopped', message: 'It is stopped.' } as const;
+  const timed: OpenWatch = () => ({
+    getObservations: (hasPersisted) => ({ ...nothing, warnings: hasPersisted('stopped', 15_000) ? [warning] : [] }),
+  });
+  const nested: OpenWatch = (lab) => {
+    const observeInner = lab.nestWatch(timed);
+    return { getObservations: () => ({ ...nothing, warnings: observeInner().warnings }) };
+  };
+
+  it.each([timed, nested])('is unconfirmed after a moment, and a warning once it is due (%#)', (openWatch) => {
+    const { observer, views } = watch(observeWith(openWatch));
+    observer.updateNodes([found('node-1')]);
+    vi.advanceTimersByTime(15_000);
+    expect(views.map(({ unconfirmed = [], warnings }) => [unconfirmed, warnings])).toEqual([
+      [[], []],
+      [[warning], []],
+      [[], [warning]],
+    ]);
+  });
+});

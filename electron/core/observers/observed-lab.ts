@@ -25,6 +25,8 @@ export interface ObserverPart {
   readonly settled?: boolean;
   /** True while the part has seen a problem that may soon become a warning. */
   readonly waiting?: boolean;
+  /** True while such a problem has lasted long enough to be shown as not yet confirmed. */
+  readonly hasSuspects?: boolean;
   close?(): void;
 }
 

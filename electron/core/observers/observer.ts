@@ -46,6 +46,11 @@ export interface Observations {
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinishedMembers?: ReadonlySet<string>;
   readonly warnings: readonly Warning[];
+  /**
+   * The warnings that will follow if their conditions last. The observer finds those that a watch times by
+   * `hasPersisted`, so a watch only lists those that it delays by other means.
+   */
+  readonly unconfirmed?: readonly Warning[];
   /** The current settings of the whole cluster, under the product's names, e.g. `cluster.max_voters`. */
   readonly config?: Readonly<Record<string, string>>;
 }

@@ -4,6 +4,9 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 /** Records that the problem `key` exists now. @returns whether it has persisted for at least `durationMs` */
 export type HasPersisted = (key: string, durationMs: number) => boolean;
 
+/** After this time, a problem that is not due yet is worth a mention. Many come and go between two polls. */
+export const suspicionMs = 2000;
+
 /** Options for one round, which is one pass over all current problems. */
 export interface RoundOptions {
   /**
@@ -18,6 +21,8 @@ export class ProblemDebouncer {
   #sinceByProblem: ReadonlyMap<string, Millis> = new Map();
   #hasHadAllData = false;
   #hasPendingProblems = false;
+  #hasSuspects = false;
+  #roundAt: Millis = 0;
   #stopTimer: () => void = () => {};
 
   /** @param onDue called when the next problem has persisted long enough, so that another round is needed */
@@ -27,6 +32,15 @@ export class ProblemDebouncer {
   get waiting(): boolean {
     return this.#hasPendingProblems;
   }
+
+  /** True if, in the last round, some problem had lasted for `suspicionMs`, but was not due yet. */
+  get hasSuspects(): boolean {
+    return this.#hasSuspects;
+  }
+
+  /** Answers as in the last round, but as if no problem needed more than `suspicionMs`. It records nothing. */
+  readonly isSuspected: HasPersisted = (key, durationMs) =>
+    this.#roundAt - (this.#sinceByProblem.get(key) ?? this.#roundAt) >= Math.min(durationMs, suspicionMs);
 
   /**
    * Runs one round. `findProblems` must call `hasPersisted` for each current problem. All other problems are forgotten.
@@ -39,13 +53,17 @@ export class ProblemDebouncer {
     const skipsDebounce = hasAllData && !this.#hasHadAllData;
     const currentSinceByProblem = new Map<string, Millis>();
     let msUntilNextDue = Number.POSITIVE_INFINITY;
+    [this.#roundAt, this.#hasSuspects] = [now, false];
     const result = findProblems((key, durationMs) => {
       // A problem that has existed since minus infinity has persisted for any duration.
       const since = skipsDebounce ? Number.NEGATIVE_INFINITY : (this.#sinceByProblem.get(key) ?? now);
       currentSinceByProblem.set(key, since);
       const remainingMs = since + durationMs - now;
-      if (remainingMs > 0) msUntilNextDue = Math.min(msUntilNextDue, remainingMs);
-      return remainingMs <= 0;
+      if (remainingMs <= 0) return true;
+      const msUntilSuspect = since + suspicionMs - now;
+      this.#hasSuspects ||= msUntilSuspect <= 0;
+      msUntilNextDue = Math.min(msUntilNextDue, remainingMs, msUntilSuspect > 0 ? msUntilSuspect : Infinity);
+      return false;
     });
     this.#sinceByProblem = currentSinceByProblem;
     this.#hasHadAllData ||= hasAllData;

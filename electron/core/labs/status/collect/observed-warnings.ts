@@ -18,7 +18,7 @@ export function listObservedWarnings(view: LabView, context: Context): readonly 
  * Whether a warning describes an intended state: a cluster that a run or the user is still forming, or a node that the
  * user has taken out of the cluster.
  */
-function isIntended({ code, node = '', unfinished }: Warning, view: LabView, context: Context): boolean {
+export function isIntended({ code, node = '', unfinished }: Warning, view: LabView, context: Context): boolean {
   const { resources, observers, isDeploy, currentAndFormerMembers } = context;
   // A new voter counts towards the quorum before it can vote, and the nodes' first responses arrive in any order.
   if (code === 'database/no-quorum' && isDeploy) return !hasFaultDuringDeploy(view);

@@ -18,7 +18,9 @@ import { applyExcuse, type Excuse } from './excuse.ts';
  */
 export function showNodeWork(plainView: LabView, work: CurrentWork | null): LabView {
   if (work === null) return plainView;
-  const { evidence: allEvidence = [], ...view } = withRootCauses(applyExcuse(plainView, toExcuse(work)));
+  const { evidence: allEvidence = [], ...view } = withRootCauses(
+    applyExcuse(omitKeys(plainView, 'unconfirmed'), toExcuse(work)),
+  );
   const hasOtherWarning = view.warnings.some((one) => !isWorkNotice(one) && one.code !== 'change/running');
   const evidence = hasOtherWarning ? allEvidence.filter(({ node }) => !work.nodes.includes(node)) : [];
   return evidence.length === 0 ? view : { ...view, evidence };
