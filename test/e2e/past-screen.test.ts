@@ -110,12 +110,12 @@ test('a lab without responses shows that it is still waiting for the first ones,
   });
   server.push(withoutResponses(true));
   await expect(strip(page).getByRole('heading')).toHaveText('Checking…');
-  await expect(strip(page)).toContainText('Waiting for Cluster, OVN NB and OVN SB');
+  await expect(strip(page)).toContainText('Waiting for MicroOVN, OVN NB and OVN SB');
   await expect(node(page, 'node-1')).toHaveAccessibleName(/^node-1, asking/);
   await expect(strip(page)).not.toContainText('no response');
   server.push(withoutResponses(false));
   await expect(strip(page).getByRole('heading')).toHaveText('No response');
-  await expect(strip(page)).toContainText('Cluster, OVN NB and OVN SB');
+  await expect(strip(page)).toContainText('MicroOVN, OVN NB and OVN SB');
   await expect(node(page, 'node-1')).toHaveAccessibleName(/^node-1, no response yet/);
 });
 const never = (asking: boolean) => ({
@@ -129,7 +129,7 @@ test('the last values of a killed node are marked as such, with their time', asy
   const server = await open(page);
   server.push(labView({ ...now, fate: { 1: 'killed' }, leaders: { ...now.leaders, nb: 2 } }));
   await node(page, 'node-1').click({ position: { x: 4, y: 4 } });
-  const facts = side(page).getByRole('region', { name: 'Cluster on node-1' });
+  const facts = side(page).getByRole('region', { name: 'MicroOVN on node-1' });
   await expect(facts).toContainText(/as of \d\d:\d\d:\d\d, before it was killed/);
   await expect(facts).toContainText('Last known values');
   await expect(node(page, 'node-1')).toContainText(/last seen \d\d:\d\d:\d\d/);

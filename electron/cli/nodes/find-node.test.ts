@@ -50,7 +50,7 @@ it.each([
   const { asked, stderr } = await run(line);
   expect(asked).toContain('node-2');
   expect(asked).not.toContain('primary');
-  expect(stderr).toContain('"primary" is node-2 (Cluster, OVN NB, OVN SB).');
+  expect(stderr).toContain('"primary" is node-2 (MicroOVN, OVN NB, OVN SB).');
 });
 
 it('asks about the node that it will remove, not about the word', async () => {

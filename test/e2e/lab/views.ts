@@ -32,7 +32,7 @@ export interface Shape {
 }
 
 const databases = [
-  { id: 'cluster', title: 'Cluster', short: 'Cluster', ...ovsdbRaft },
+  { id: 'cluster', title: 'MicroOVN cluster', short: 'MicroOVN', ...ovsdbRaft },
   { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbRaft },
   { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbRaft },
 ] as const;

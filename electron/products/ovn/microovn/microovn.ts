@@ -53,7 +53,7 @@ const southboundDatabase = { ...southbound, traits: ovnTraits };
 const clusterDatabase = {
   id: 'cluster',
   title: 'MicroOVN cluster',
-  short: 'Cluster',
+  short: 'MicroOVN',
   ...ovsdbRaft,
   traits: { ...ovsdbRaft.traits, assignsVotes: true, forecast: { ...ovsdbRaft.traits.forecast, afterWipe: 'resync' } },
   ports: { peers: 6645 },
@@ -233,8 +233,8 @@ export const microovn = defineRecipe({
   listKnownPorts: () => [
     ...ovnRaftPorts,
     { transport: 'TCP', port: 6686, name: 'MicroOVN' },
-    { transport: 'TCP', port: 6645, name: 'Cluster DB' },
-    { transport: 'TCP', port: 6646, name: 'Cluster DB' },
+    { transport: 'TCP', port: 6645, name: 'MicroOVN DB' },
+    { transport: 'TCP', port: 6646, name: 'MicroOVN DB' },
   ],
   networks: () => ovnNetworks,
   check: checkDatapath,

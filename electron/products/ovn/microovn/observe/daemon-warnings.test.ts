@@ -12,7 +12,7 @@ const stoppedChassis: Warning = {
 
 /** Returns the warnings of a lab with these voters in its cluster database, whose daemon on node-2 is stopped. */
 function warn(voters: readonly VoterCondition[], daemon: Partial<StoppedDaemon>, ...warnings: readonly Warning[]) {
-  const databases = [cluster(voters, /* hasLeader */ false, { id: 'cluster', short: 'Cluster' })];
+  const databases = [cluster(voters, /* hasLeader */ false, { id: 'cluster', short: 'MicroOVN' })];
   const stoppedDaemons = [{ node: 'node-2', isSnapDisabled: false, hasOlderImage: false, ...daemon }];
   return addDaemonWarnings('lab', { databases, warnings }, stoppedDaemons).warnings;
 }

@@ -76,7 +76,7 @@ function buildDaemonWarning(
   const voteEffect =
     findClusterReplica(observations, node)?.answers === true
       ? "Its vote still counts in this node's older image, which it would not in MicroOVN."
-      : "Its vote in MicroOVN's cluster database is missing.";
+      : "Its vote in MicroOVN's own database is missing.";
   const sentences = [
     `The MicroOVN daemon is not running on ${node}.`,
     ...(isVoter ? [voteEffect] : []),
