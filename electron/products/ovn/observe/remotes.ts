@@ -67,6 +67,7 @@ export function checkClientRemotes(
       command: formatSetRemotesCommand(databaseId, completeRemotes),
     }),
     node,
+    subjects: serverNodes,
     database: databaseId,
   };
   return { client: { ...clientByDatabase[databaseId], node, servers: knownServers }, warning };

@@ -49,6 +49,7 @@ export function withTunnelAddressWarnings(lab: ObservedLab, watch: ProductWatch)
             message: describeProblem(problem, node, address),
             ...advise(name, `Use the node's address on ${name}-underlay`, { do: 'type', node, command }),
             node,
+            subjects: [address],
             ...(problem === 'unanswered' ? { peers: peers.map(({ hostname }) => hostname) } : {}),
           },
         ];

@@ -66,6 +66,7 @@ function assessChassis(inputs: ChassisWarningInputs, chassis: ChassisFacts, isDu
     code: 'chassis/not-working',
     ...explainChassis(inputs, chassis, problem),
     node: chassis.node,
+    ...(problem.kind === 'taken-address' && { subjects: [problem.owner] }),
     // An empty `peers` hides the warning while the node's link to any leader is cut, since the cut explains it.
     ...(dependsOnSouthbound ? { peers: [] } : {}),
   };
@@ -150,6 +151,7 @@ function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonl
     message: `Packets do not cross ${node}'s ${noun} to ${names}, although the nodes are running.`,
     ...(settingsRepair ?? adviseUnknownCause(`Tunnels use UDP port 6081 on ${inputs.labName}-underlay.`)),
     node,
+    subjects: unreachablePeers,
     // Wrong settings are a fault of their own.
     ...(settingsRepair === null && {
       path: { network: `${inputs.labName}-underlay`, nodes: [node, ...unreachablePeers] },

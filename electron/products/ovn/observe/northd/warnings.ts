@@ -85,7 +85,10 @@ export function listNorthdWarnings(
     possibleLockHolder === undefined
       ? adviseUnknownCause()
       : { fix: `ovn-northd on ${possibleLockHolder.node} may still hold it.` };
-  return [...nodeWarnings, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
+  return [
+    ...nodeWarnings,
+    { code: 'northd/none-active', message, ...advice, subjects: nodesBlockedOnLock, database: 'nb' },
+  ];
 }
 
 /** Returns the advice for one faulty northd: a repair if one is known, otherwise a quote from its log. */

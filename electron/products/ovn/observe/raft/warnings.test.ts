@@ -109,6 +109,7 @@ describe('a server that no longer exists but still has a vote', () => {
         message: 'OVN NB still counts the vote of a removed server at 172.28.31.13 (fb82), so it can lose fewer nodes.',
         fix: 'Remove it, on node-1: `ovn-appctl -t /nb.ctl cluster/kick OVN_Northbound fb82`',
         remedies: [{ do: 'type', node: 'node-1', command: 'ovn-appctl -t /nb.ctl cluster/kick OVN_Northbound fb82' }],
+        subjects: ['fb82', 'tcp:172.28.31.13:6643', '172.28.31.13'],
         database: 'nb',
       },
     ]);

@@ -13,6 +13,7 @@ import {
   describeMissingVoterRepairs,
 } from '../../../../core/observers/quorum-warnings.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
+import { parseRaftHost } from '../../../../engines/nodes/addresses.ts';
 import { formatAppctlCommand } from '../ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
@@ -79,6 +80,7 @@ function warnOfLeftoverVotes(
       code: 'replica/leftover',
       message: `${databaseName} still counts the vote of ${formatLeftoverName(leftover)} (${leftover.id}), so it can lose fewer nodes.`,
       ...adviseKick(formatAppctlCommand(serverPaths, 'cluster/kick', leftover.id), leader),
+      subjects: [leftover.id, leftover.address, leftover.node ?? parseRaftHost(leftover.address)],
       database: id,
     }));
 }

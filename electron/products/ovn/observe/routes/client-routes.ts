@@ -105,6 +105,7 @@ export class ClientRoutes {
         {
           code: 'client/untested',
           message: `Quorate cannot test whether clients can use ${database.title}. ${address} needs TLS, and no ovn-northd or ovn-controller has a key and a certificate in its arguments.`,
+          subjects: [address],
           database: database.id,
           informational: true,
           // In a new cluster, the clients are started after the servers.

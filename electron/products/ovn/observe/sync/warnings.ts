@@ -81,6 +81,7 @@ function splitWarnings(lab: string, observer: ActiveBackupDatabase, hasPersisted
   return [
     {
       code: 'database/split',
+      subjects: leaders,
       message: `${shortName} is split: ${formatList(leaders)} are active, and ${bothOrAll} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
       ...(failoverManager === undefined
         ? {
@@ -244,5 +245,6 @@ function outOfSyncWarnings(
             },
       )
     : adviseUnknownCause();
-  return [{ code, message, ...advice, node, database: id }];
+  const subjects = sync === undefined || sync.unset === true ? [] : [sync.node ?? sync.from];
+  return [{ code, message, ...advice, node, subjects, database: id }];
 }
