@@ -10,6 +10,8 @@ const heartbeatIntervalMs = 333;
 export class FakeRaft {
   readonly #hangsSince = new Map<number, number>();
   readonly #cutSince = new Map<number, number>();
+  /** The server that leads a cluster of its own, if any. */
+  foreign: number | null = null;
   /** The number of requests received, by JSON-RPC method. */
   readonly requests = new Map<string, number>();
 
@@ -51,8 +53,13 @@ export class FakeRaft {
   }
 
   #respond(number: number, method: string): unknown {
-    if (method === 'monitor_cond') return { Database: { row: { initial: buildDatabaseRow(number) } } };
-    return method === 'cluster/status' ? this.#status(number) : {};
+    const isForeign = number === this.foreign;
+    const row = { ...buildDatabaseRow(number), ...(isForeign && { leader: true }) };
+    if (method === 'monitor_cond') return { Database: { row: { initial: row } } };
+    if (method !== 'cluster/status') return {};
+    return isForeign
+      ? `${formatServerId(number)}\nCluster ID: bbbb (bbbb)\nRole: leader\nElection timer: 16000\n`
+      : this.#status(number);
   }
 
   /** Returns a server's `cluster/status` output, in the format of OVS 3.1. */

@@ -28,7 +28,8 @@ type Server = ReplicationWatch['sources'][number];
  * Whether any server of a database is connected, so that its contents could be loaded. `monitors` is null without a
  * connection.
  */
-const hasConnectedServer = ({ sources }: ReplicationWatch) => !sources.every(({ monitors }) => monitors === null);
+const hasConnectedServer = ({ readableSources }: ReplicationWatch) =>
+  !readableSources.every(({ monitors }) => monitors === null);
 
 const connectionWarningCodes = [
   'replica/unreachable',
@@ -180,10 +181,10 @@ export class OvnDatabases implements ObserverPart {
   reactToChange(): void {
     for (const one of this.#replicationWatches) one.invalidateView();
     for (const { tablesWatch, replicationWatch } of this.#contentMonitors) {
-      // A backup that cannot write calls itself active, although its rows are stale. `readableSources` leaves it out.
-      const servers =
-        replicationWatch instanceof SyncWatch ? replicationWatch.readableSources : replicationWatch.sources;
-      tablesWatch.selectSource(this.lab.nodes.preferConnected<Server>(servers));
+      const { replicas } = replicationWatch.getView();
+      if (replicas.some(({ node, foreign }) => foreign === true && node === tablesWatch.node))
+        tablesWatch.discardSource();
+      tablesWatch.selectSource(this.lab.nodes.preferConnected<Server>(replicationWatch.readableSources));
     }
   }
 

@@ -34,6 +34,8 @@ export class TablesWatch {
   #activeMonitors: OvsdbMonitors | null = null;
   #isLoaded = false;
   #observedAt: Millis | null = null;
+  /** The connections on which a monitor has failed. */
+  readonly #failedMonitors = new WeakSet<OvsdbMonitors>();
 
   constructor(
     private readonly name: string,
@@ -82,7 +84,10 @@ export class TablesWatch {
    */
   selectSource(sources: readonly ContentSource[]): void {
     const respondingSources = sources.filter((source) => source.monitors !== null);
-    const [best] = respondingSources.toSorted((a, b) => b.freshnessRank - a.freshnessRank);
+    // A server that has failed to send the contents is only preferred to one that may be stale.
+    const getRank = ({ monitors, freshnessRank }: ContentSource) =>
+      monitors !== null && this.#failedMonitors.has(monitors) ? Math.min(freshnessRank, 0.5) : freshnessRank;
+    const [best] = respondingSources.toSorted((a, b) => getRank(b) - getRank(a));
     if (best === undefined) return;
     const current = this.#source;
     const hasSameConnection =
@@ -91,6 +96,16 @@ export class TablesWatch {
       hasSameConnection && (current.freshnessRank > staleRank || best.freshnessRank === staleRank);
     if (isCurrentGoodEnough) return;
     void this.#switchToSource(best);
+  }
+
+  /** Forgets the source and the contents, because they have turned out to be those of another cluster. */
+  discardSource(): void {
+    this.#activeMonitors?.cancel(this.name);
+    this.#activeMonitors = null;
+    this.#source = null;
+    this.#observedAt = null;
+    this.#isLoaded = false;
+    this.#tables = new OvsdbTables();
   }
 
   /** Moves the monitor to a source. The old contents stay visible until the new ones have arrived. */
@@ -126,6 +141,7 @@ export class TablesWatch {
       this.onChange();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
+      this.#failedMonitors.add(monitors);
       // The next call of `selectSource` tries again. By then, the server may have the database.
       if (isStillCurrent()) this.#activeMonitors = null;
     }

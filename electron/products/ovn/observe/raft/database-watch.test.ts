@@ -109,3 +109,15 @@ test('answers that repeat the last one are no change, but a silent follower is',
   expect(onChange).toHaveBeenCalled();
   watched.close();
 });
+
+test('a server of another cluster is no source, although it leads and is listed first', async () => {
+  const raft = new FakeRaft(5);
+  raft.foreign = 3;
+  const watched = watch(raft);
+  watched.setNodes([]);
+  watched.setNodes(nodes.toReversed());
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(watched.readableSources.map(({ node }) => node)).toEqual(['node-2', 'node-1']);
+  expect(watched.getView().electionTimer).toBe(1000);
+  watched.close();
+});

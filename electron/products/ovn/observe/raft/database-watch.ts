@@ -95,6 +95,12 @@ export class RaftDatabaseWatch {
     return this.#sources.all;
   }
 
+  /** The servers from which the contents may be read: all but those of another cluster. */
+  get readableSources(): readonly DatabaseSource[] {
+    const foreignReplicas = this.getView().replicas.filter(({ foreign }) => foreign === true);
+    return this.sources.filter((source) => foreignReplicas.every(({ node }) => node !== source.node));
+  }
+
   /** Sets the nodes whose servers are observed. */
   setNodes(nodes: readonly WatchedNode[]): void {
     this.#sources.syncWithNodes(nodes);
@@ -279,7 +285,6 @@ export class RaftDatabaseWatch {
   #buildView(): DatabaseView {
     const { id, title, short, protocol, traits, ports } = this.database;
     const replicas = this.#sources.nodes.map((node) => this.#buildReplica(node));
-    const electionTimers = this.sources.flatMap((source) => source.status?.electionTimerMs ?? []);
     const view = {
       id,
       title,
@@ -287,13 +292,17 @@ export class RaftDatabaseWatch {
       protocol,
       traits,
       ...(ports === undefined ? {} : { ports }),
-      electionTimer: electionTimers[0] ?? null,
+      electionTimer: null,
       replicas,
       ...(this.#leaderlessTimer.since === null ? {} : { leaderlessSince: this.#leaderlessTimer.since }),
     };
+    const foreignNodes = listForeignNodes(view);
+    const [electionTimer = null] = this.sources.flatMap(({ node, status }) =>
+      foreignNodes.includes(node) ? [] : (status?.electionTimerMs ?? []),
+    );
     const leaderWithFullDisk = this.#findLeaderWithFullDisk();
     const viewWithLinkPredictions = predictBrokenRaftLinks(
-      this.#origins.markEmptyStarts(markForeignReplicas(view, listForeignNodes(view)), this.sources),
+      this.#origins.markEmptyStarts(markForeignReplicas({ ...view, electionTimer }, foreignNodes), this.sources),
     );
     return leaderWithFullDisk === null
       ? viewWithLinkPredictions
