@@ -21,6 +21,15 @@ export class Poller {
     return this.#isPolling;
   }
 
+  /** Whether another poll follows the one in progress at once. */
+  get isRequested(): boolean {
+    return this.#isRequested;
+  }
+
+  get isClosed(): boolean {
+    return this.#closed.signal.aborted;
+  }
+
   /** Polls now, or again after the poll that is in progress. */
   request(): void {
     if (this.#isPolling) this.#isRequested = true;

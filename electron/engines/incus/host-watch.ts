@@ -1,4 +1,5 @@
-import { LabError } from '../../../shared/errors.ts';
+import { Poller } from '../../lib/poller.ts';
+import { tryRead } from '../../lib/try-read.ts';
 import { listHosts } from './hosts.ts';
 import type { IncusApi } from './api.ts';
 
@@ -13,55 +14,49 @@ type Listener = (host: string, isOnline: boolean) => void;
  */
 export class HostWatch {
   readonly #listeners = new Set<Listener>();
-  readonly #onLost: (host: string) => void;
   #onlineHosts: ReadonlySet<string> | null = null;
-  #timer: NodeJS.Timeout | null = null;
+  #poller: Poller | null = null;
 
   /** @param onLost called for each host that goes offline, before the subscribers */
   constructor(
     private readonly api: IncusApi,
-    onLost: (host: string) => void,
+    private readonly onLost: (host: string) => void,
     private readonly interval = defaultIntervalMs,
-  ) {
-    this.#onLost = onLost;
-  }
+  ) {}
 
   /** Subscribes to changes of the hosts. Returns a function that unsubscribes. */
   follow(listener: Listener): () => void {
     this.#listeners.add(listener);
-    this.#timer ??= this.#schedule();
+    if (this.#poller === null) {
+      this.#poller = new Poller(() => this.#poll().then(() => this.#pauseMs));
+      this.#poller.schedule(this.#pauseMs);
+    }
     return () => {
       this.#listeners.delete(listener);
-      if (this.#listeners.size > 0 || this.#timer === null) return;
-      clearTimeout(this.#timer);
-      this.#timer = null;
+      if (this.#listeners.size > 0) return;
+      this.#poller?.close();
+      this.#poller = null;
     };
   }
 
-  #schedule(): NodeJS.Timeout {
-    const isInitialPoll = this.#onlineHosts === null;
-    return setTimeout(() => void this.#poll(), isInitialPoll ? 0 : this.interval).unref();
+  get #pauseMs(): number {
+    return this.#onlineHosts === null ? 0 : this.interval;
   }
 
   async #poll(): Promise<void> {
-    try {
-      const hosts = await listHosts(this.api);
-      const online = new Set(hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name));
-      // The initial poll has nothing to compare with, and so reports no changes.
-      const previouslyOnline = this.#onlineHosts ?? online;
-      this.#onlineHosts = online;
-      for (const { name } of hosts)
-        if (previouslyOnline.has(name) !== online.has(name)) this.#notify(name, online.has(name));
-    } catch (error) {
-      // A failed poll is ignored: if no host responds, the event stream closes, which reports the outage.
-      if (!(error instanceof LabError)) throw error;
-    }
-    // The timer is null if the last subscriber has left during the poll.
-    if (this.#timer !== null) this.#timer = this.#schedule();
+    const hosts = await tryRead(listHosts(this.api));
+    // A failed poll is ignored: if no host responds, the event stream closes, which reports the outage.
+    if (hosts === undefined) return;
+    const online = new Set(hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name));
+    // The initial poll has nothing to compare with, and so reports no changes.
+    const previouslyOnline = this.#onlineHosts ?? online;
+    this.#onlineHosts = online;
+    for (const { name } of hosts)
+      if (previouslyOnline.has(name) !== online.has(name)) this.#notify(name, online.has(name));
   }
 
   #notify(host: string, isOnline: boolean): void {
-    if (!isOnline) this.#onLost(host);
+    if (!isOnline) this.onLost(host);
     for (const listener of [...this.#listeners]) listener(host, isOnline);
   }
 }

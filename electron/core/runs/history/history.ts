@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { toWireError, type WireError } from '../../../../shared/errors.ts';
 import type { HistoryEntry, LabHistory } from '../../../../shared/model/history.ts';
+import { Poller } from '../../../lib/poller.ts';
 import { StateFile } from '../../../lib/state/state-file.ts';
 import { parseHistoryFile, upsertHistoryEntry } from './history-file.ts';
 
@@ -64,30 +65,21 @@ export class CommandHistory {
    */
   watch(lab: string, onHistory: (history: LabHistory) => void): () => void {
     let lastJson = '';
-    let pollTimer: NodeJS.Timeout | undefined;
-    let readQueue = Promise.resolve();
-    const readAndNotify = async () => {
+    const poller = new Poller(async (signal) => {
       const history = await this.read(lab);
-      if (!this.#watchers.has(watcher)) return;
-      clearTimeout(pollTimer);
-      // If the process of a running entry dies, the file does not change, so poll.
-      if (history.entries.some(({ state }) => state === 'running'))
-        pollTimer = setTimeout(refresh, livenessPollIntervalMs).unref();
       const json = JSON.stringify(history);
-      if (json !== lastJson) onHistory(history);
+      if (json !== lastJson && !signal.aborted) onHistory(history);
       lastJson = json;
-    };
-    // Chain the reads, so that they never overlap.
-    const refresh = () => {
-      readQueue = readQueue.then(readAndNotify);
-    };
-    const watcher = { lab, refresh };
+      // If the process of a running entry dies, the file does not change, so poll.
+      return history.entries.some(({ state }) => state === 'running') ? livenessPollIntervalMs : null;
+    });
+    const watcher = { lab, refresh: () => poller.request() };
     this.#watchers.add(watcher);
-    const unwatch = this.#getFile(lab).watch(refresh);
-    refresh();
+    const unwatch = this.#getFile(lab).watch(watcher.refresh);
+    poller.request();
     return () => {
       this.#watchers.delete(watcher);
-      clearTimeout(pollTimer);
+      poller.close();
       unwatch();
     };
   }

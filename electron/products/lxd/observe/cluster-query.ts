@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../../shared/model/observed.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { Poller } from '../../../lib/poller.ts';
 
 /**
  * A cluster counts as idle, and is polled less often, after this time without a call of `pollNow`, a changed result or
@@ -42,15 +42,12 @@ export class ClusterQuery<N, T> {
   #observedAt: Millis | null = null;
   #isResponding = false;
   #hasOutcome = false;
-  #isPolling = false;
-  #isFollowUpPollRequested = false;
   /** The nodes that have failed since the last response, in the order of their failures. */
   #failedNodes: readonly N[] = [];
   #lastResponder: N | null = null;
   #error: string | null = null;
   #lastActivityAt: Millis = 0;
-  #stopTimer: () => void = () => {};
-  #isClosed = false;
+  readonly #poller = new Poller(() => this.#poll());
 
   constructor(private readonly options: ClusterQueryOptions<N, T>) {}
 
@@ -80,27 +77,22 @@ export class ClusterQuery<N, T> {
    */
   pollNow(): void {
     this.#lastActivityAt = this.options.now();
-    if (this.#isPolling) this.#isFollowUpPollRequested = true;
-    else void this.#poll();
+    this.#poller.request();
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#stopTimer();
+    this.#poller.close();
   }
 
-  async #poll(): Promise<void> {
-    if (this.#isClosed || this.#isPolling) return;
-    this.#stopTimer();
+  /** Runs the query once, and returns the time until the next poll. */
+  async #poll(): Promise<number | null> {
     const { timing, now, query } = this.options;
     const node = this.#chooseNode();
     // There is no node to query. Polling resumes with the next call of `pollNow`.
     if (node === undefined) {
       this.#recordOutcome({ responds: false });
-      return;
+      return null;
     }
-    this.#isPolling = true;
-    this.#isFollowUpPollRequested = false;
     const hadFailures = this.#failedNodes.length > 0;
     let nextDelayMs = timing.intervalMs;
     try {
@@ -121,14 +113,10 @@ export class ClusterQuery<N, T> {
       nextDelayMs = timing.retryDelayMs;
       // A first failure is not reported yet if another poll follows at once, because that poll may get a response from
       // another node.
-      const shouldDeferReport = this.#isFollowUpPollRequested && !hadFailures;
+      const shouldDeferReport = this.#poller.isRequested && !hadFailures;
       if (!shouldDeferReport) this.#recordOutcome({ responds: false });
-    } finally {
-      this.#isPolling = false;
     }
-    if (this.#isClosed) return;
-    if (this.#isFollowUpPollRequested) void this.#poll();
-    else this.#stopTimer = nodeTimers.after(nextDelayMs, () => void this.#poll());
+    return nextDelayMs;
   }
 
   /**
@@ -152,6 +140,6 @@ export class ClusterQuery<N, T> {
     const hasReachabilityChanged = responds !== this.#isResponding || !this.#hasOutcome;
     this.#isResponding = responds;
     this.#hasOutcome ||= this.options.listCandidates().length > 0;
-    if ((hasValueChanged || hasReachabilityChanged) && !this.#isClosed) this.options.onChange();
+    if ((hasValueChanged || hasReachabilityChanged) && !this.#poller.isClosed) this.options.onChange();
   }
 }

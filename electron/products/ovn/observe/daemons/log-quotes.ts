@@ -1,8 +1,8 @@
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import { readLastLogLines, quoteLogLine } from '../../../../core/recipes/causes.ts';
+import { Poller } from '../../../../lib/poller.ts';
 import { ovsLogFile } from '../../logs.ts';
 
 /** The interval between two reads of a log. */
@@ -19,7 +19,7 @@ export type FindQuote = (node: string, path: string, patterns: readonly RegExp[]
 interface LogTail {
   /** The last lines of the log, or null until the first read has finished. */
   lines: readonly LogLine[] | null;
-  stop: () => void;
+  readonly poller: Poller;
 }
 
 /**
@@ -49,7 +49,7 @@ export class LogQuotes implements ObserverPart {
       usedTails.set(key, tail);
       return findBestLogLine(tail.lines ?? [], patterns);
     });
-    for (const [key, tail] of this.#tails) if (!usedTails.has(key)) tail.stop();
+    for (const [key, tail] of this.#tails) if (!usedTails.has(key)) tail.poller.close();
     this.#tails = usedTails;
     return result;
   }
@@ -61,24 +61,15 @@ export class LogQuotes implements ObserverPart {
   }
 
   #startPolling(nodeId: string, node: string, path: string): LogTail {
-    let isStopped = false;
-    let stopTimer = () => {};
-    const tail: LogTail = {
-      lines: null,
-      stop: () => {
-        isStopped = true;
-        stopTimer();
-      },
-    };
-    const read = async () => {
+    const poller = new Poller(async (signal) => {
       const lines = (await readLastLogLines(this.lab.getSockets(nodeId), node, ovsLogFile(path))) ?? [];
-      if (isStopped) return;
       const hasChanged = tail.lines === null || tail.lines.at(-1)?.text !== lines.at(-1)?.text;
       tail.lines = lines;
-      stopTimer = nodeTimers.after(pollIntervalMs, () => void read());
-      if (hasChanged) this.lab.reportChange();
-    };
-    void read();
+      if (hasChanged && !signal.aborted) this.lab.reportChange();
+      return pollIntervalMs;
+    });
+    const tail: LogTail = { lines: null, poller };
+    poller.request();
     return tail;
   }
 }
