@@ -28,8 +28,8 @@ test('the arrows start at the leader of the chosen database, and a new leader mo
 
 test('zones show their votes, the forecast for their loss, and a better placement', async ({ page }) => {
   await openView(page, racks());
-  await expect(zone(page, 'rack-a')).toContainText(/2 servers.*2 of 3 votes.*If rack-a fails, writes stop/s);
-  await expect(zone(page, 'rack-c')).toContainText(/1 server.*0 of 3 votes.*Can lose rack-c/s);
+  await expect(zone(page, 'rack-a')).toContainText(/2 replicas.*2 of 3 votes.*If rack-a fails, writes stop/s);
+  await expect(zone(page, 'rack-c')).toContainText(/1 replica.*0 of 3 votes.*Can lose rack-c/s);
   await expect(page.locator('.canvas .needed')).toHaveAccessibleName('Zone rack-a');
   await expect(page.locator('.database-bar').getByText('move 1 vote from rack-a to rack-c')).toBeVisible();
   await expectAccessible(page, 'zones');

@@ -34,8 +34,9 @@ export const replicationWords = {
       joining: 'still joining',
       notFollowing: 'not following',
     },
-    /** Counts replicas of any role. Some products only call their standbys replicas, so it says `servers`. */
-    serverCount: (count: number) => `${count === 0 ? 'no' : count} ${count > 1 ? 'servers' : 'server'}`,
+    /** Counts replicas of any role. Products without elections may only call their standbys replicas. */
+    serverCount: (count: number, hasElections: boolean) =>
+      count === 0 ? 'no replica' : `${count} ${hasElections ? 'replica' : 'server'}${plural(count, '', 's')}`,
     followerCount: (count: number) => `${count} ${plural(count, 'replica', 'replicas')}`,
     stoppedCount: (count: number) => `${count} not replicating`,
     confirmingCount: (count: number) => `${count === 0 ? 'none' : count} ${count > 1 ? 'confirm' : 'confirms'} commits`,

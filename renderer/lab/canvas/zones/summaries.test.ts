@@ -39,5 +39,7 @@ test.for([
 });
 
 test('the count of a frame, which includes the primary, does not use the name of a role', () => {
-  expect([0, 1, 2].map(labWords.replication.serverCount)).toEqual(['no server', '1 server', '2 servers']);
+  const count = (hasElections: boolean) => [0, 1, 2].map((n) => labWords.replication.serverCount(n, hasElections));
+  expect(count(false)).toEqual(['no replica', '1 server', '2 servers']);
+  expect(count(true)).toEqual(['no replica', '1 replica', '2 replicas']);
 });

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { hasElections } from '../../../../shared/model/replication.ts';
   import type { ClientAbility } from '../../../../shared/verdict/side-forecast.ts';
   import Mark from '../../../parts/mark.svelte';
   import { getIncident, hasIncident } from '../../incident/incident-state.svelte.ts';
@@ -32,8 +33,9 @@
   const isDivided = $derived(block.nodes.length < nodeCount);
   const contents = $derived.by(() => {
     if (isDivided) return words.nodeShare(block.nodes.length, nodeCount);
-    const replicas = database?.replicas.filter((one) => block.nodes.includes(one.node) && holdsCopy(database, one));
-    return replicas === undefined ? '' : labWords.replication.serverCount(replicas.length);
+    if (database === undefined) return '';
+    const replicas = database.replicas.filter((one) => block.nodes.includes(one.node) && holdsCopy(database, one));
+    return labWords.replication.serverCount(replicas.length, hasElections(database));
   });
   // During an incident, colour is kept for what has really happened.
   const isNeeded = $derived(forecast?.mark === 'warn' && incidentState?.incident?.verdict.healthy !== false);
