@@ -254,3 +254,11 @@ test('where the product assigns the votes, clients also write through a member w
   const { database } = await afterWith(4000, { 'node-3': { kind: 'spare', votes: false } });
   expect([database.outage, canWriteTo(database, [])]).toEqual([undefined, { canWrite: true }]);
 });
+
+test('after an election, a follower that forwards writes is tried again at once', async () => {
+  const { after, tried } = probing(() => {}, { forwardsWrites: true });
+  await after(1);
+  tried.length = 0;
+  await after(1, 'node-2');
+  expect(tried).toContain('node-1>node-3');
+});

@@ -133,6 +133,7 @@ class ClientPaths implements ObserverPart {
   #nodes: readonly WatchedNode[] = [];
   #replicaNodes: readonly string[] = [];
   #replicas: readonly Replica[] = [];
+  #leader: string | null = null;
   #haveWritesEverWorked = false;
   #isClosed = false;
 
@@ -169,6 +170,11 @@ class ClientPaths implements ObserverPart {
       .map(({ node }) => node);
     if (!this.#isClosed && database.outage === undefined && isStatusInDoubt(database)) return this.#fallBack(database);
     const allPaths = this.#updatePaths(this.#isClosed ? [] : this.#listTargets(database));
+    // A follower that has forwarded writes to the old leader may still be waiting for it.
+    const { leader } = getQuorum(database);
+    if (leader !== this.#leader && database.traits.forwardsWrites === true)
+      for (const { path } of allPaths) if (path.result !== null) path.checkNow();
+    this.#leader = leader;
     const sharedPaths = allPaths.filter(({ target }) => !isLoginTarget(target));
     const writePath = chooseWritePath(sharedPaths, database);
     this.#haveWritesEverWorked ||= writePath !== undefined && isWorking(writePath.path);

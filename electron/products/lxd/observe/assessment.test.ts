@@ -30,6 +30,7 @@ function server(
   const self = raft.find((one) => one.address === (more.address ?? address)) ?? null;
   const daemon = {
     answers: true,
+    hasNoListener: false,
     isDatabaseResponsive: true,
     lastAnswerAt: 1,
     address,

@@ -13,6 +13,6 @@ test.each([
   expect(getClientUrl(setting, '172.28.31.11:8443')).toBe(url);
 });
 
-test('a member that only has host names is not asked', () => {
+test('a host name that was not resolved gives no URL', () => {
   expect(getClientUrl(null, 'node-1:8443')).toBeNull();
 });

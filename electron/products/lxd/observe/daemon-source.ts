@@ -354,7 +354,7 @@ export class DaemonSource extends PolledSource {
       ? (this.#localDatabase?.raftServers.find(({ address }) => this.#isOwnAddress(address)) ?? null)
       : null;
     if (ownServer === null) this.#reportedDqliteStatus = null;
-    this.#dqliteSource.setPolledAddress(ownServer === null ? null : this.#toIpAddress(ownServer.address));
+    this.#dqliteSource.setPolledAddress(ownServer === null ? null : this.toIpAddress(ownServer.address));
     this.#events.setFollowing(this.isServing);
   }
 
@@ -367,10 +367,8 @@ export class DaemonSource extends PolledSource {
     return ownHosts.includes(withoutPort(address));
   }
 
-  /**
-   * Replaces a host name in the node's Raft address by its IP address, which the connection to the dqlite server needs.
-   */
-  #toIpAddress(address: string): string {
+  /** Replaces a host name in the node's Raft address by its IP address, which Quorate's connections need. */
+  toIpAddress(address: string): string {
     const [nodeIp] = this.options.addresses;
     // Matches e.g. `172.28.31.12:8443`, but not `node1:8443`.
     const isNumeric = /^[0-9.]+:\d+$/.test(address);

@@ -23,6 +23,7 @@ const pendingJoinState = 1;
 export type DaemonFacts = Pick<
   DaemonSource,
   | 'answers'
+  | 'hasNoListener'
   | 'isDatabaseResponsive'
   | 'lastAnswerAt'
   | 'address'
@@ -165,6 +166,7 @@ function buildReplica({ node, api, daemon }: LxdServer, cluster: ClusterFacts): 
     state: node.state,
     detachedAddresses: listDetachedAddresses(node),
     answers: node.state === 'running' && isResponsive === true,
+    ...(daemon?.hasNoListener === true && { isDaemonStopped: true }),
     asking: api.asking === true,
     lastAnswerAt: daemon?.lastAnswerAt ?? null,
     raftServers: daemon?.raftServers ?? null,

@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { isSilent } from '../../../../shared/verdict/client-result.ts';
 import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
@@ -23,7 +24,7 @@ export type MemberProbe = (database: DatabaseView, evidence: ClusterEvidence, le
 
 /**
  * Starts the two network probes of an LXD lab, which repeat in the background:
- * - The client probe tries a write on each voter, as a client on another node would.
+ * - The client probe tries a write through each member, as a client on another node would.
  * - The peer probe connects from follower to follower, since a blocked route there can break the next election.
  * Both only run from nodes whose certificates the cluster accepts. From any other node they would always fail.
  */
@@ -37,11 +38,13 @@ export function createMemberProbe(
   let listKnownFailureCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
   const isApiResponding = (node: string) => daemons.get(node)?.isServing === true;
   const addClientResults = probeClients(lab, {
-    getAddress: ({ node, address: clusterAddress }) => {
-      if (!isApiResponding(node) || clusterAddress === null) return null;
+    getAddress: (replica) => {
+      const { node, address: clusterAddress } = replica;
+      const daemon = daemons.get(node);
+      // A daemon that is known to be starting is left alone, but one whose status is unknown may still serve clients.
+      if (daemon === undefined || clusterAddress === null || !(daemon.isServing || isSilent(replica))) return null;
       // Clients use the address in the setting `core.https_address`, or else the one that the other members use.
-      const httpsAddressSetting = daemons.get(node)?.clientAddress ?? null;
-      return getClientUrl(httpsAddressSetting, clusterAddress);
+      return getClientUrl(daemon.clientAddress, daemon.toIpAddress(clusterAddress));
     },
     attempt: (attempt) => tryLxdWrite(attempt, sources),
     explainFailure: ({ node, quote, error }) => explainError(quote, listKnownFailureCauses(node), error.reason),

@@ -73,6 +73,7 @@ test('a node that does not respond keeps its role, and its kind says why it does
     'unknown',
     'unknown',
   ]);
+  expect(buildDqliteReplica(facts(2, { ...silent, isDaemonStopped: true })).kind).toBe('stopped');
   expect(buildDqliteReplica(facts(2, silent))).toMatchObject({
     role: 'voter',
     votes: true,

@@ -27,6 +27,8 @@ export interface DqliteReplicaFacts {
   readonly detachedAddresses: readonly string[];
   /** Whether the replica responds. */
   readonly answers: boolean;
+  /** Set if nothing listens on the daemon's socket. */
+  readonly isDaemonStopped?: true;
   /** Whether the initial poll is still pending. */
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
@@ -83,12 +85,13 @@ export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
  * has no replica in the cluster), and then the Raft role.
  */
 function classifyReplica(
-  { state, answers, raftServers, ownRaftEntry, isJoinPending, formerMemberKind }: DqliteReplicaFacts,
+  { state, answers, isDaemonStopped, raftServers, ownRaftEntry, isJoinPending, formerMemberKind }: DqliteReplicaFacts,
   leads: boolean,
 ): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
-  if (state !== 'running' || !answers) return 'unknown';
+  if (state !== 'running') return 'unknown';
+  if (!answers) return isDaemonStopped === true ? 'stopped' : 'unknown';
   if (formerMemberKind === 'removed') return 'none';
   if (ownRaftEntry === null) {
     if (isJoinPending) return 'joining';
