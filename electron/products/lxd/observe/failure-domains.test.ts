@@ -42,3 +42,11 @@ test('does not warn if the votes are spread, or if the members have no failure d
   expect(warned('default', 'default', 'default', 'rack-2', 'default', 'default')).toEqual([]);
   expect(warned('rack-1', 'rack-1', 'rack-1', 'rack-1', 'rack-1', 'rack-1')).toEqual([]);
 });
+
+test('does not advise moving a vote to a rack that is down', () => {
+  const database = dqlite(['up', 'up', 'up', 'gone'], true, ['voter', 'voter', 'voter', 'spare']);
+  const members = ['rack-1', 'rack-1', 'rack-2', 'rack-3'].map(
+    (failureDomain, i) => ({ failureDomain, address: `172.28.31.1${i + 1}:8443` }) as ClusterMember,
+  );
+  expect(buildFailureDomainWarnings({ lab: 'a', database, members, findNodeByAddress: nodeAt })).toEqual([]);
+});

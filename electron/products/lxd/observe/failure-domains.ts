@@ -27,7 +27,9 @@ export function buildFailureDomainWarnings({
 }: FailureDomainFacts): readonly Warning[] {
   const nodes = (members ?? []).flatMap(({ address, failureDomain }) => {
     const name = findNodeByAddress(address);
-    return name === null ? [] : [{ name, state: 'running' as const, ...toZoneField(failureDomain || noZone) }];
+    const replica = database.replicas.find(({ node }) => node === name);
+    const state = replica?.answers === true && replica.cut !== true ? ('running' as const) : ('stopped' as const);
+    return name === null ? [] : [{ name, state, ...toZoneField(failureDomain || noZone) }];
   });
   const placement = advisePlacement({ state: 'complete', nodes, databases: [database] });
   // Whoever puts all members into one domain does not expect to survive its loss.
