@@ -19,5 +19,17 @@ export const getLxdLogFile = (kind: LxdDialect['kind']): LogFile => ({
       fatal: 'error',
       panic: 'error',
     },
+    // What a daemon misses in a container without access to the internet, and logs at each start.
+    routinePatterns: [
+      "Error reading host's cpuset.cpus",
+      'Failed*updat*instance types',
+      "Couldn't find the CGroup",
+      'AppArmor support has been disabled',
+      'Instance type not operational',
+      'Failed to initialize fanotify',
+      'Failed enabling VLAN filtering*read-only file system',
+      // During a bootstrap, the first member has no address yet.
+      'Failed adding member event listener client*remote=0.0.0.0',
+    ],
   },
 });

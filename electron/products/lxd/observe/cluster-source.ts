@@ -7,6 +7,7 @@ import { ClusterQuery } from './cluster-query.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import { groupResultsByTable, readInstanceStatuses, type GlobalRows } from './entities.ts';
 import { globalQuery } from './global-query.ts';
+import { readWarningTypes, selectListedWarnings, type ListedWarning, type WarningType } from './listed-warnings.ts';
 import type { LxdSources } from './sources.ts';
 import { parseSqlResults } from './sql-results.ts';
 
@@ -33,6 +34,7 @@ export interface GlobalDatabaseContents {
    * The statuses of the instances, e.g. `{ 'default c1': 'Running' }`. Empty if the members did not respond in time.
    */
   readonly instanceStatuses: Readonly<Record<string, string>>;
+  readonly listedWarnings: readonly ListedWarning[];
 }
 
 /**
@@ -78,9 +80,23 @@ export class ClusterSource {
       query: async (daemon, timeoutMs) => {
         const response = await sendRequest(daemon, { path: '/internal/sql', body: globalQuery, timeoutMs });
         const rows = groupResultsByTable(parseSqlResults(response));
-        return { rows, instanceStatuses: rows.instances.length === 0 ? {} : await fetchStatuses(daemon, timeoutMs) };
+        const [instanceStatuses, listedWarnings] = await Promise.all([
+          rows.instances.length === 0 ? {} : fetchStatuses(daemon, timeoutMs),
+          fetchWarnings(daemon, rows, timeoutMs),
+        ]);
+        return { rows, instanceStatuses, listedWarnings };
       },
     });
+    // Only the API has the titles and severities. They never change, so they are only requested for an unknown warning.
+    let warningTypes: readonly WarningType[] = [];
+    const fetchWarnings = async (daemon: DaemonSource, rows: GlobalRows, timeoutMs: number) => {
+      const hasUnknownWarning = rows.newWarnings.some((row) => warningTypes.every(({ uuid }) => uuid !== row['uuid']));
+      if (hasUnknownWarning && daemon.isServing) {
+        const response = sendRequest(daemon, { path: '/1.0/warnings?recursion=1', timeoutMs });
+        warningTypes = (await tryRead(response.then(readWarningTypes))) ?? warningTypes;
+      }
+      return selectListedWarnings(rows, warningTypes);
+    };
     // For this request, the queried member contacts all others, so a single hanging member can make the request time
     // out. The statuses are then left empty.
     const fetchStatuses = async (

@@ -22,6 +22,10 @@ const statements = {
   // selected by their text, because their type codes differ between versions.
   warnings:
     "SELECT reporter.address AS reporter, subject.address AS subject, last_message AS message FROM warnings JOIN nodes AS reporter ON reporter.id = warnings.node_id LEFT JOIN nodes AS subject ON subject.id = warnings.entity_id WHERE warnings.status != 3 AND (last_message LIKE 'leaderTime:%' OR last_message LIKE '%heartbeat request%') ORDER BY last_seen_date DESC",
+  // The warnings that are neither acknowledged nor resolved. The entity types are those of instances, networks and
+  // pools (lxd/db/cluster/entities.go of LXD 5.0).
+  newWarnings:
+    'SELECT uuid, last_message AS message, nodes.name AS node, projects.name AS project, CASE entity_type_code WHEN 5 THEN (SELECT name FROM instances WHERE id = entity_id) WHEN 8 THEN (SELECT name FROM networks WHERE id = entity_id) WHEN 12 THEN (SELECT name FROM storage_pools WHERE id = entity_id) END AS object FROM warnings LEFT JOIN nodes ON nodes.id = node_id LEFT JOIN projects ON projects.id = project_id WHERE status = 1 ORDER BY warnings.id',
 } as const;
 
 export type GlobalStatementName = keyof typeof statements;

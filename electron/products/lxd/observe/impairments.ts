@@ -62,7 +62,7 @@ export function findMemberFaults(facts: ImpairmentFacts): ReadonlyMap<string, Me
   const { leader } = getQuorum(database);
   const findMember = (node: string | null) => members?.find(({ address }) => findNodeByAddress(address) === node);
   // If the list reports the leader itself as Offline, the leader has not recorded any heartbeats yet. All statuses then
-  // predate its election.
+  // predate its election. `listLxdDiagnoses` reports it if that lasts.
   const isListCurrent = findMember(leader)?.status !== 'Offline';
   const faults = new Map<string, MemberFault>();
   for (const replica of database.replicas) {

@@ -7,17 +7,14 @@ import type { LogLine } from '../../../../shared/model/logs.ts';
  */
 const maxAgeMs = 75_000;
 
-/** Harmless errors that every start in a lab logs, see the README of the node image. */
-const harmlessErrorPattern = /cpuset|instance types/i;
-
 /** Matches warnings that concern the cluster, and the lines without a level that the daemon prints when it exits. */
 const clusterMessagePattern =
   /heartbeat|time skew|Wait for other cluster|dqlite|cowsql|raft|transaction|global database|^Error: |^panic: |Assertion /i;
 
 /** Selects the recent lines of a daemon's log that can explain a problem of the cluster, the newest first. */
 export function selectRecentErrors(lines: readonly LogLine[], now: Millis): readonly LogLine[] {
-  const isRelevant = ({ level, text }: LogLine) =>
-    level === 'error' ? !harmlessErrorPattern.test(text) : clusterMessagePattern.test(text);
+  const isRelevant = ({ level, text, isRoutine }: LogLine) =>
+    isRoutine !== true && (level === 'error' || clusterMessagePattern.test(text));
   return lines.filter((line) => now - line.at < maxAgeMs && isRelevant(line)).toReversed();
 }
 

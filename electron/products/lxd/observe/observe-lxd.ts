@@ -29,6 +29,7 @@ import {
   type LxdServer,
 } from './database-view.ts';
 import { mapEntitiesToNodes, buildLxdEntities } from './entities.ts';
+import { withUnavailableObjects } from './listed-warnings.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
 import type { SqlResultRow } from './sql-results.ts';
@@ -206,7 +207,8 @@ class LxdWatch implements ProductWatch {
     const evidence = this.#collectEvidence(servers);
     const { leader } = getQuorum(assessment.reportedDatabase);
     const probeResult = this.#applyProbes(assessment.database, evidence, leader);
-    const warnings = this.#buildWarnings(servers, assessment, evidence, hasPersisted);
+    const entities = this.#buildEntities(servers);
+    const warnings = this.#buildWarnings(servers, assessment, { evidence, entities }, hasPersisted);
     const tables = this.#cluster.globalDatabaseQuery.value?.rows ?? null;
     const servingNodes = listServingNodes(servers);
     const { serviceName } = this.productLayout;
@@ -215,7 +217,7 @@ class LxdWatch implements ProductWatch {
       databases: [markEmptyStarts(probeResult.database, this.#collectEvidenceOfAllNodes(servers))],
       members: this.#buildMemberViews(servers, assessment),
       zones: this.#zoneMemory.zones,
-      entities: this.#buildEntities(servers),
+      entities,
       services: new Map(servingNodes.map((node) => [node, [serviceName]])),
       versions: new Map(servingNodes.map((node) => [node, { [serviceName]: this.#daemons.get(node)?.version }])),
       answers: new Map(servers.map(({ node, api }) => [node.node, api] as const)),
@@ -248,9 +250,9 @@ class LxdWatch implements ProductWatch {
   /** Builds the entities, such as instances, from the global database. Null until that has been read. */
   #buildEntities(servers: readonly LxdServer[]): EntitiesView | null {
     const { value, observed } = this.#cluster.globalDatabaseQuery;
-    const tables = value?.rows ?? null;
-    if (tables === null) return null;
-    const entities = buildLxdEntities(tables, value?.instanceStatuses ?? {}, this.productLayout.clientCommand);
+    if (value === null) return null;
+    const tables = withUnavailableObjects(value.rows, value.listedWarnings);
+    const entities = buildLxdEntities(tables, value.instanceStatuses, this.productLayout.clientCommand);
     return {
       ...observed,
       entities: mapEntitiesToNodes(entities, tables.nodes, (address) => findLxdNodeByAddress(servers, address)),
@@ -261,10 +263,11 @@ class LxdWatch implements ProductWatch {
   #buildWarnings(
     servers: readonly LxdServer[],
     { reportedDatabase, impairments, upgrade }: ClusterAssessment,
-    evidence: ClusterEvidence,
+    { evidence, entities }: { readonly evidence: ClusterEvidence; readonly entities: EntitiesView | null },
     hasPersisted: HasPersisted,
   ): readonly Warning[] {
-    const { memberListQuery } = this.#cluster;
+    const { memberListQuery, globalDatabaseQuery } = this.#cluster;
+    const contents = globalDatabaseQuery.observed.answers ? globalDatabaseQuery.value : null;
     const formsCluster = this.lab.request.settings['form'] !== false;
     const { lastFailure } = memberListQuery;
     const stuckErrors = this.#stuckMembers.failingMembers.map((daemon) => ({
@@ -285,6 +288,13 @@ class LxdWatch implements ProductWatch {
         stuckApis: { errors: stuckErrors, hangingNodes: this.#listHangingNodes() },
         apiError: lastFailure === null ? null : { node: lastFailure.node.node, text: lastFailure.text },
         evidence,
+        ...(contents !== null && {
+          reports: {
+            listedWarnings: contents.listedWarnings,
+            entities: entities?.entities ?? [],
+            offlineThresholdSeconds: Number(readClusterConfig(contents.rows.config)['cluster.offline_threshold']),
+          },
+        }),
         // These nodes get a warning if they are not members. In a lab that is not formed, none should.
         respondingNodes: formsCluster ? listServingNodes(servers) : [],
       },
@@ -444,7 +454,7 @@ function findLxdPorts(member: DaemonSource | undefined): DatabasePorts {
   return {
     ...lxdPorts,
     peers: getPort(member.address),
-    clients: getPort(getClientUrl(member.clientAddress, member.address)),
+    clients: getPort(getClientUrl(member.clientAddress, member.toIpAddress(member.address))),
   };
 }
 

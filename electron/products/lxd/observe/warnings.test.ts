@@ -58,6 +58,7 @@ describe('the warnings of LXD', () => {
           "dqlite has no quorum. 1 of 3 voters responds, 2 are needed. LXD's API hangs until then; instances keep running.",
         fix: 'Start node-1 · Resume node-2. If they are lost for good: `quorate do a recover-quorum node-3` runs `lxd cluster recover-from-quorum-loss`.',
         remedies: [{ do: 'action', action: 'recover-quorum', node: 'node-3' }],
+        subjects: ['node-1', 'node-2'],
         database: 'dqlite',
       },
     ]);
@@ -67,6 +68,7 @@ describe('the warnings of LXD', () => {
     const left = { id: '9', address: '172.28.31.19:8443', role: 'voter' };
     const warning = {
       code: 'database/leftover',
+      subjects: ['172.28.31.19:8443'],
       message: 'node-9 (172.28.31.19:8443) is a leftover: a voter of the database, but not a member.',
       fix: '`quorate do a remove-raft-node --set address=172.28.31.19:8443`',
       remedies: [{ do: 'action', action: 'remove-raft-node', settings: { address: '172.28.31.19:8443' } }],

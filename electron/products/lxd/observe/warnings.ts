@@ -18,6 +18,7 @@ import { explainError } from '../../../core/recipes/causes.ts';
 import { listLxdKnownCauses } from './causes.ts';
 import { findLoggedError, type ClusterEvidence } from './evidence.ts';
 import type { ClusterMember } from './cluster-members.ts';
+import { listLxdDiagnoses, type ProductReports } from './diagnoses.ts';
 import { buildFailureDomainWarnings } from './failure-domains.ts';
 import { applyMemberFaults } from './impairments.ts';
 import type { RaftNode } from './raft-node.ts';
@@ -56,6 +57,8 @@ export interface LxdWarningFacts {
   /** The error of the last request for the member list, or null if it succeeded. */
   readonly apiError: Quote | null;
   readonly evidence: ClusterEvidence;
+  /** Missing while the global database cannot be read. */
+  readonly reports?: ProductReports;
 }
 
 /**
@@ -77,6 +80,7 @@ export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
     ...leftoverWarnings(facts),
     ...pendingJoinWarnings(facts, hasPersisted),
     ...clockWarnings(facts),
+    ...listLxdDiagnoses(facts, hasPersisted),
   ];
 }
 
@@ -96,6 +100,7 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
       code: 'database/api-silent',
       message: `${sources.productName}'s API does not respond, although ${leader} leads the database.`,
       ...adviseOnUnresponsiveApi(facts, leader),
+      subjects: [leader],
       database: database.id,
     },
   ];
@@ -188,6 +193,7 @@ function leftoverWarnings({ lab, leftovers, findNodeByAddress, database }: LxdWa
       message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
       ...advise(lab, '', { do: 'action', action: 'remove-raft-node', settings: { address } }),
       ...(node === null ? {} : { node }),
+      subjects: [address],
       database: database.id,
     };
   });
@@ -197,17 +203,21 @@ function leftoverWarnings({ lab, leftovers, findNodeByAddress, database }: LxdWa
  * Warns of joins that have not finished. A join begins with a pending row in the table `nodes`, which no member list
  * shows.
  */
-function pendingJoinWarnings({ memberRows, sources }: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+function pendingJoinWarnings(
+  { memberRows, sources, findNodeByAddress }: LxdWarningFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
   const pendingState = 1;
   return (memberRows ?? [])
     .filter((row) => row['state'] === pendingState)
-    .map((row) => getCellText(row, 'name'))
-    .filter((name) => hasPersisted(`pending ${name}`, debounceMs.pendingJoin))
-    .map((name) => ({
+    .map((row) => ({ name: getCellText(row, 'name'), address: getCellText(row, 'address') }))
+    .filter(({ name }) => hasPersisted(`pending ${name}`, debounceMs.pendingJoin))
+    .map(({ name, address }) => ({
       code: 'member/pending',
       message: `${name} has not finished joining. ${sources.productName} keeps a row for it that no list shows and no command removes.`,
       fix: `Create ${name} again and let it join with a new token. It then takes over the row.`,
-      node: name,
+      node: findNodeByAddress(address) ?? name,
+      subjects: [name, address],
     }));
 }
 
@@ -222,6 +232,7 @@ function stuckApiWarnings({ stuckApis, members, sources }: LxdWarningFacts): rea
     message: `${sources.productName}'s API hangs on ${quote.node}, although the database has a leader.`,
     fix: `It may still wait for ${formatList(stuckApis.hangingNodes)}. Use another member, or resume or kill ${formatList(stuckApis.hangingNodes)}.`,
     node: quote.node,
+    subjects: stuckApis.hangingNodes,
     // A cut link between this node and the leader would explain the hang, so the warning is hidden during such a cut.
     // An empty `peers` asks for that.
     peers: [],
@@ -277,6 +288,7 @@ function lostQuorumWarnings({ lab, database, sources, impairments, evidence }: L
       ...recoveryAdvice,
       fix: [voterRepairs, recoveryText].filter((part) => part !== '').join('. '),
       ...(quote === null ? {} : { quote }),
+      subjects: quorum.members.filter((node) => !quorum.voting.includes(node)),
       database: database.id,
     },
   ];
@@ -298,7 +310,7 @@ function describeVoterRepairs(
     .filter(({ node }) => isMissingVoter(node))
     .map(({ node, kind, answers }) => {
       if (impairments.has(node)) return `See the warning about ${node}`;
-      const isDaemonDown = kind === 'unknown' && !answers;
+      const isDaemonDown = kind === 'stopped' || (kind === 'unknown' && !answers);
       if (isDaemonDown) return `Start the daemon of ${node}`;
       // The shared function advises on all missing voters in `members`, so give it only this one.
       return describeMissingVoterRepairs(database, { ...quorum, members: [node] });
