@@ -108,5 +108,8 @@ function adviseOrSuppress(
   const isSuppressed = isCauseKnown
     ? commands.every(isAdvised)
     : !hasPersisted(warning.message, unknownCauseDebounceMs);
-  return isSuppressed ? [] : [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands }];
+  if (isSuppressed) return [];
+  const subjects = (obstacle.repairs ?? []).flatMap(({ subject, resource }) => subject?.node ?? resource ?? []);
+  const advice = adviseObstacleRemoval(obstacle);
+  return [{ warning: { ...warning, ...advice, ...(subjects.length > 0 && { subjects }) }, commands }];
 }

@@ -82,7 +82,7 @@ function warnOfNoServer(
           `${disabledPromotedServer.name} is promoted, but disabled in HAProxy. Enable it`,
           formatSocketCommand(`enable server ${name}/${disabledPromotedServer.name}`),
         );
-  return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
+  return [{ code: 'balancer/no-server', message, ...advice, node, subjects: promotedNodes ?? [], peers: [], database }];
 }
 
 /** Warns if the only server that is UP is not the one that Pacemaker has promoted. */
@@ -96,9 +96,8 @@ function warnIfWrongServer(
   if (!isAnotherPromoted) return [];
   if (!hasPersisted(`${name} differs`, debounceMs.wrongServerUp)) return [];
   const message = `${node} sends clients of ${databaseShortName} to ${formatList(upNames)}, but Pacemaker promoted ${formatList(promotedNodes)}.`;
-  return [
-    { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
-  ];
+  const fix = 'Compare `pcs status` with `show stat` of HAProxy.';
+  return [{ code: 'balancer/differs', message, fix, node, subjects: [...upNames, ...promotedNodes], database }];
 }
 
 function warnOfSeveralServers(
@@ -110,7 +109,7 @@ function warnOfSeveralServers(
   if (explanation === null) return [];
   const upNames = upServers.map((server) => server.name);
   const message = `${node} considers ${formatList(upNames)} active in ${databaseShortName}, and sends clients to each in turn. ${explanation.text}`;
-  return [{ code: 'balancer/several-servers', message, ...explanation.advice, node, database }];
+  return [{ code: 'balancer/several-servers', message, ...explanation.advice, node, subjects: upNames, database }];
 }
 
 /**

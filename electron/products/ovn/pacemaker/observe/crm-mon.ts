@@ -12,6 +12,8 @@ export interface ClusterNode {
   readonly isDc: boolean;
   /** The status as `crm_mon` prints it, e.g. `online`, `OFFLINE`, `standby`, `UNCLEAN (offline)`. */
   readonly status: string;
+  /** `yellow` or `red`, by the node's health attributes. Missing if it is green, or no health strategy is set. */
+  readonly health?: string;
   /** The node attributes, e.g. `master-ovndb_servers` with the value `10`. */
   readonly attributes: Readonly<Record<string, string>>;
 }
@@ -129,6 +131,7 @@ export function parseCrmMon(text: string): CrmMon {
       online: isXmlAttributeTrue(node, 'online'),
       isDc: isXmlAttributeTrue(node, 'is_dc'),
       status: formatNodeStatus(node),
+      ...(['yellow', 'red'].includes(xmlAttribute(node, 'health')) && { health: xmlAttribute(node, 'health') }),
       attributes: attributesByNode.get(xmlAttribute(node, 'name')) ?? {},
     })),
     instances: xmlDescendants(xmlChild(root, 'resources'), 'resource').map(readInstance),

@@ -2,7 +2,7 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { Advice } from '../../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import { adviseCibRepairs, formatRepairCauses } from '../failover/obstacle-messages.ts';
-import { describeFencingEvent } from './fence-history.ts';
+import { describeFencingEvent, getFencer } from './fence-history.ts';
 import { listAwaitedFencings, listFencedNodes, type AwaitedFencing, type FencedNode } from './fencing.ts';
 import { chooseBestReport } from './node-reports.ts';
 import type { PacemakerWarningFacts } from './warning-facts.ts';
@@ -28,8 +28,9 @@ export function listAwaitedFencingWarnings(
         code: hasFailed ? 'fencing/failed' : 'fencing/pending',
         message: `${describeFencingEvent(event)}${cause}. Until it knows that ${target} is off, Pacemaker promotes no server and moves no resource.`,
         ...advice,
-        ...(event.reason === '' ? {} : { quote: { node: event.delegate || event.origin, text: event.reason } }),
+        ...(event.reason === '' ? {} : { quote: { node: getFencer(event), text: event.reason } }),
         node: target,
+        subjects: [getFencer(event)],
       },
     ];
   });

@@ -32,6 +32,7 @@ it('warns about notify=true on the resource instead of the clone', () => {
   });
   expect(listImmediatePacemakerWarnings(facts)).toEqual([
     {
+      subjects: ['ovndb_servers'],
       code: 'resource/silent-notify',
       message:
         'notify=true is set on ovndb_servers, where it has no effect. Backups are not told which server was promoted, so they do not replicate.',
@@ -83,6 +84,7 @@ it('does not offer a cleanup for a start that would fail again, and quotes its e
         .replace('exitreason=""', 'exitreason="Resource agent did not complete within 90s"'),
     );
   expect(listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reportsWith(parseCrmMon(report))))).toContainEqual({
+    subjects: ['ovndb_servers'],
     code: 'resource/failed',
     message: 'ovndb_servers is blocked on p2 after a failure: start timed out.',
     fix: 'The cause is not known. When it is repaired, let Pacemaker try again: `pcs resource cleanup ovndb_servers`',
@@ -98,6 +100,7 @@ it('warns about a disabled resource once, with the command that enables it', () 
     'role="Stopped" target_role="Stopped"',
   );
   expect(listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reportsWith(parseCrmMon(text))))).toContainEqual({
+    subjects: ['ovndb_servers'],
     code: 'resource/disabled',
     message: 'ovndb_servers is disabled, so it runs on no node.',
     fix: 'pcs resource enable ovndb_servers',

@@ -69,7 +69,13 @@ function notifyWarnings({ placementInputs, databaseResource }: PacemakerWarningF
     resourceConfig.notify === 'primitive' ? `is set on ${databaseResource}, where it has no effect` : 'is not set';
   const message = `notify=true ${problem}. Backups are not told which server was promoted, so they do not replicate.`;
   const command = `pcs resource meta ${resourceConfig.clone} notify=true`;
-  return [withCommand({ code: 'resource/silent-notify', message }, command, actionRemedy('mend-notify'))];
+  return [
+    withCommand(
+      { code: 'resource/silent-notify', message, subjects: [databaseResource] },
+      command,
+      actionRemedy('mend-notify'),
+    ),
+  ];
 }
 
 /** Warns about resources that Pacemaker was told to stop. */
@@ -81,7 +87,7 @@ function disabledWarnings({ reports }: PacemakerWarningFacts, needs: ResourceNee
     const isFenceDevice = instances.some(({ id, agent }) => id === name && isFenceAgent(agent));
     const command = `pcs ${isFenceDevice ? 'stonith' : 'resource'} enable ${name}`;
     return markIfUnneeded(
-      { ...withCommand({ code: 'resource/disabled', message }, command), stoppedResource: name },
+      { ...withCommand({ code: 'resource/disabled', message, subjects: [name] }, command), stoppedResource: name },
       name,
       needs,
     );
@@ -114,7 +120,17 @@ function unmanagedWarnings(
   const causeText = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
   const message = `Pacemaker does not manage ${databaseResource}${locationText}${causeText}. If it fails there, it is not repaired.`;
   const commands = repairs.map(({ command }) => command);
-  return [{ warning: { code: 'resource/unmanaged', message, ...adviseCibRepairs(repairs) }, commands }];
+  return [
+    {
+      warning: {
+        code: 'resource/unmanaged',
+        message,
+        subjects: [databaseResource, ...nodes],
+        ...adviseCibRepairs(repairs),
+      },
+      commands,
+    },
+  ];
 }
 
 /**
@@ -153,6 +169,7 @@ function failureWarnings(
         : cleanupAdvice),
       ...(quote === null ? {} : { quote }),
       node,
+      subjects: [resource],
     };
     const kind = `${resource} ${actionName} ${result} ${reason}`;
     const followsFrom = reason === '' ? undefined : firstWarnings.get(kind);
@@ -177,6 +194,10 @@ function leftoverConstraintWarnings(
     .map(({ text, resources: [resource = ''] }) => {
       const { command, remedy } = buildClearRepair(resource);
       const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;
-      return markIfUnneeded(withCommand({ code: 'resource/moved', message }, command, remedy), resource, needs);
+      return markIfUnneeded(
+        withCommand({ code: 'resource/moved', message, subjects: [resource] }, command, remedy),
+        resource,
+        needs,
+      );
     });
 }

@@ -34,6 +34,7 @@ it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
       code: 'cluster/silent',
       message: 'Pacemaker runs on p1 and p2 but has not responded for 5 s, so the state of the cluster is unknown.',
       fix: 'On p1: crm_mon -1',
+      subjects: ['p1', 'p2'],
       node: 'p1',
     },
   ]);
@@ -113,6 +114,7 @@ describe('a database server whose role differs from what Pacemaker says', () => 
         fix: 'pcs resource restart ovndb_servers-master p2',
         remedies: [{ do: 'type', command: 'pcs resource restart ovndb_servers-master p2' }],
         node: 'p2',
+        subjects: ['ovndb_servers'],
         peers: [],
         database: 'nb',
       },
@@ -140,6 +142,7 @@ it('warns if no node has the address of the databases', () => {
       code: 'address/nowhere',
       message:
         'No node has the address of VirtualIP, so clients cannot reach the databases. Pacemaker believes that it is on p1.',
+      subjects: ['VirtualIP', 'p1'],
       fix: 'pcs resource refresh VirtualIP',
       remedies: [{ do: 'type', command: 'pcs resource refresh VirtualIP' }],
     },

@@ -11,6 +11,7 @@ import {
 } from '../../../../core/observers/quorum-warnings.ts';
 import { listPacemakerFailoverWarnings, type WarningWithCommands } from '../failover/warnings.ts';
 import { describeDaemonCrash } from './crashing-daemons.ts';
+import { listPacemakerDiagnoses } from './diagnoses.ts';
 import { listAwaitedFencingWarnings, listFencedNodeWarnings } from './fencing-warnings.ts';
 import { chooseBestReport, listReportedRoles, listUnresponsivePacemakers } from './node-reports.ts';
 import { findResourceNeeds } from './needed-resources.ts';
@@ -50,7 +51,8 @@ export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted
   ];
   // The forecast would repeat that Pacemaker waits, or wrongly assume that the fencing succeeds.
   if (awaitedFencingWarnings.length > 0) return warnings;
-  return [...warnings, ...listForecastWarnings(facts, resourceWarnings, hasPersisted)];
+  const knownWarnings = [...warnings, ...listForecastWarnings(facts, resourceWarnings, hasPersisted)];
+  return [...knownWarnings, ...listPacemakerDiagnoses(facts, knownWarnings, hasPersisted)];
 }
 
 /**
@@ -103,6 +105,7 @@ function listRoleMismatchWarnings(
         message: `${databaseShortName} on ${node} ${problem}.`,
         ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
         node,
+        subjects: [databaseResource],
         // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
         // in that case.
         ...(matchesPacemaker ? { peers: [] } : {}),
@@ -143,6 +146,7 @@ function listMissingAddressWarnings(
     .map(({ name, on: believedLocations }) => ({
       code: 'address/nowhere',
       message: `No node has the address of ${name}, so clients cannot reach the databases.${believedLocations.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(believedLocations.map(({ node }) => node))}.`}`,
+      subjects: [name, ...believedLocations.map(({ node }) => node)],
       ...(believedLocations.length === 0 ? { followsFrom } : adviseCommand(`pcs resource refresh ${name}`)),
     }));
 }
@@ -164,7 +168,7 @@ function listUnresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersist
   const [node] = unresponsiveNodes;
   if (node === undefined || !hasPersisted('silent', debounceMs.unresponsivePacemaker)) return [];
   const message = `Pacemaker runs on ${formatList(unresponsiveNodes)} but has not responded for ${debounceMs.unresponsivePacemaker / 1000} s, so the state of the cluster is unknown.`;
-  return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
+  return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node, subjects: unresponsiveNodes }];
 }
 
 /** Warns about running nodes that Pacemaker does not list as members. */
@@ -216,6 +220,7 @@ function listQuorumWarnings({ corosync, reports }: PacemakerWarningFacts): reado
       code: 'database/no-quorum',
       message: `The cluster has no quorum: ${respondingCount} of ${voterCount} nodes ${plural(respondingCount, 'responds', 'respond')}, ${neededCount} are needed. ${effect === undefined ? '' : `${effect} `}(no-quorum-policy=${policy}).`,
       ...(fix === '' ? {} : { fix }),
+      subjects: quorum.members.filter((node) => !quorum.voting.includes(node)),
       database: corosync.id,
     },
   ];
@@ -241,6 +246,7 @@ function listSplitBrainWarnings({ reports, corosync }: PacemakerWarningFacts): r
         `${resource} is promoted on ${formatList(nodes)} at the same time, and both accept writes`,
         nodes.every(isOnline),
       ),
+      subjects: [resource, ...nodes],
       database: corosync.id,
     }));
 }
@@ -258,6 +264,7 @@ function listDuplicateAddressWarnings(facts: PacemakerWarningFacts): readonly Wa
       message: `${formatList(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
       fix: 'Reconnect them.',
       path: { nodes },
+      subjects: [name],
       ...(findResourceNeeds(facts).isNeeded(name) ? {} : { informational: true }),
       database: corosync.id,
     }));
