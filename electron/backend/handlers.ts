@@ -152,11 +152,12 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'labFile.preview': (upload) => labFiles.preview(upload),
       'labFile.apply': (application) => labFiles.apply(application),
       // `afresh` uses new observers, so that the view shows what a new process would see.
-      'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
+      'lab.inspect': ({ lab, usage = true, warnings = true, evidence = warnings, afresh = false }) =>
         labs.inspectForUser(lab, {
           timeoutMs: inspectTimeoutMs,
           waitsForWarnings: warnings,
           measuresUsage: usage,
+          gathersEvidence: evidence,
           usesSeparateObservers: afresh,
         }),
       'lab.past': async ({ lab, at }) => labs.getPastView(lab, at),

@@ -100,6 +100,8 @@ export interface DatabaseView extends DatabaseInfo {
   readonly needsFollowers?: NeededFollowers;
   /** The last test write to the present leader. Missing if there was none. */
   readonly clientCheck?: ClientCheck;
+  /** Why no client can try the working leader, in a whole sentence. It is not published. */
+  readonly whyNoClientCheck?: string;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */
   readonly outage?: DatabaseOutage;
   /**

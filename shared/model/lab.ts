@@ -1,7 +1,7 @@
 import type { ClientNodeView } from './client-node.ts';
 import type { DatabaseView } from './database.ts';
 import type { EntitiesView } from './entity.ts';
-import type { NodeEvidence } from './evidence.ts';
+import type { NodeEvidence, SkippedCheck } from './evidence.ts';
 import type { NetworkView, TunnelView } from './lab-network.ts';
 import type { LogicalView } from './logical-view.ts';
 import type { MemberView } from './member-view.ts';
@@ -100,6 +100,8 @@ export interface LabView {
    * before the snapshot.
    */
   readonly saving?: SnapshotPause;
+  /** The checks that could not run. Missing if there are none. */
+  readonly unchecked?: readonly SkippedCheck[];
   /** The conditions that are still being timed, and that no known fault explains. Missing if there are none. */
   readonly unconfirmed?: readonly UnconfirmedWarning[];
   /** Missing if there are none. The warnings that they explain have `recoversFrom`. */

@@ -41,3 +41,11 @@ export interface NodeEvidence {
   /** Why logs or files could not be compared. Missing if both could. */
   readonly gaps?: readonly string[];
 }
+
+/** A check that could not run, so that a healthy lab may have a fault that it would have found. */
+export interface SkippedCheck {
+  /** What was not checked, e.g. `files`, `logs` or `clients of etcd`. */
+  readonly subject: string;
+  /** Why not, in whole sentences. */
+  readonly reason: string;
+}

@@ -2,7 +2,7 @@ import type { ClientNode } from './application.ts';
 import type { Remedy, UnconfirmedWarning, Warning } from './advice.ts';
 import type { Millis, Setting } from './common.ts';
 import type { Database } from './database.ts';
-import type { NodeEvidence } from './evidence.ts';
+import type { NodeEvidence, SkippedCheck } from './evidence.ts';
 import type { Entities, LabConnection, LabState, Logical, Member, Network, Node, Tunnel } from './lab.ts';
 import type { RecipeVersion } from './recipe-folder.ts';
 
@@ -42,8 +42,13 @@ export interface Lab {
   readonly warnings: readonly Warning[];
   /** Conditions that are still being timed, and become warnings if they last. Missing if there are none. */
   readonly unconfirmed?: readonly UnconfirmedWarning[];
-  /** What is new in the logs and files of nodes, those in trouble first. Missing if there is nothing to show. */
+  /**
+   * What is new in the logs and files of nodes, those in trouble first. In a healthy lab, these are the errors and
+   * changed files that nothing explains. Missing if there is nothing to show.
+   */
   readonly evidence?: readonly NodeEvidence[];
+  /** The checks that could not run. Missing if there are none. */
+  readonly unchecked?: readonly SkippedCheck[];
   /**
    * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. In that case the
    * headline is not green.

@@ -27,7 +27,7 @@ async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab
   const hasNodesToQuery = lab.nodes.some(({ state }) => state === 'running' || state === 'paused');
   if (!hasNodesToQuery) return unqueriedLab;
   try {
-    const view = await cli.client.call('lab.inspect', { lab: lab.name, usage: false }, cli.signal);
+    const view = await cli.client.call('lab.inspect', { lab: lab.name, usage: false, evidence: false }, cli.signal);
     return {
       ...lab,
       state: view.state,

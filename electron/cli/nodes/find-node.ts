@@ -81,7 +81,7 @@ export async function resolveRunningNode(
  */
 async function withSafeAdvice(cli: CliContext, error: LabError, lab: string, node: string): Promise<LabError> {
   const view = await requireEngine(cli)
-    .then(() => cli.client.call('lab.inspect', { lab, usage: false }, cli.signal))
+    .then(() => cli.client.call('lab.inspect', { lab, usage: false, evidence: false }, cli.signal))
     .catch((thrown: unknown) => {
       if (thrown instanceof LabError && thrown.code !== 'cancelled') return null;
       throw thrown;

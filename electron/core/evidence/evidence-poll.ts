@@ -1,5 +1,6 @@
 import { toWireError } from '../../../shared/errors.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
+import { Poller } from '../../lib/poller.ts';
 import type { EvidencePart, ReadEvidence } from './evidence-source.ts';
 
 /** One kind of evidence. */
@@ -17,8 +18,8 @@ export const patienceMs = 5000;
 interface Reading {
   /** Identifies the node's container and state. */
   readonly stateKey: string;
-  readonly abortController: AbortController;
-  timer: NodeJS.Timeout;
+  readonly poller: Poller;
+  readonly patienceTimer: NodeJS.Timeout;
   /** Null until the first read has ended, or has taken too long. */
   part: EvidencePart | null;
 }
@@ -44,10 +45,10 @@ export class EvidencePoll {
 
   /** Starts reading these nodes, and forgets all others. */
   setNodes(nodes: readonly FoundNode[]): void {
-    for (const [name, { stateKey, abortController, timer }] of this.#readingByNode) {
+    for (const [name, { stateKey, poller, patienceTimer }] of this.#readingByNode) {
       if (nodes.some((node) => node.node === name && getStateKey(node) === stateKey)) continue;
-      abortController.abort();
-      clearTimeout(timer);
+      poller.close();
+      clearTimeout(patienceTimer);
       this.#readingByNode.delete(name);
     }
     for (const node of nodes) if (!this.#readingByNode.has(node.node)) this.#start(node);
@@ -65,26 +66,20 @@ export class EvidencePoll {
       if (hasChanged) this.onChange();
     };
     const reportDelay = () => publish({ gaps: [`The ${subject} of ${node.node} have not been read yet.`] });
-    const reading: Reading = {
-      stateKey: getStateKey(node),
-      abortController: new AbortController(),
-      timer: setTimeout(reportDelay, patienceMs * (node.timeoutFactor ?? 1)).unref(),
-      part: null,
-    };
-    const { signal } = reading.abortController;
-    const poll = async () => {
+    const poller = new Poller(async (signal) => {
       let isFinal = node.state !== 'running';
       const part = await read(node, signal).catch((thrown: unknown): EvidencePart => {
         isFinal = false;
         return { gaps: [`Cannot read the ${subject} of ${node.node}: ${toWireError(thrown).message}`] };
       });
-      if (signal.aborted) return;
-      clearTimeout(reading.timer);
-      if (!isFinal) reading.timer = setTimeout(() => void poll(), intervalMs).unref();
-      publish(part);
-    };
+      clearTimeout(patienceTimer);
+      if (!signal.aborted) publish(part);
+      return isFinal ? null : intervalMs;
+    });
+    const patienceTimer = setTimeout(reportDelay, patienceMs * (node.timeoutFactor ?? 1)).unref();
+    const reading: Reading = { stateKey: getStateKey(node), poller, patienceTimer, part: null };
     this.#readingByNode.set(node.node, reading);
-    void poll();
+    poller.request();
   }
 }
 

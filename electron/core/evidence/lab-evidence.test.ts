@@ -192,6 +192,26 @@ describe('a node in trouble', () => {
     ]);
   });
 
+  it('lacks statistics, even if no other node logs them', async () => {
+    write('node-2', '13824 kB peak resident set size after 10.0 seconds', 3);
+    write('node-2', 'idl-cells:2317 lflow-cache-entries:12 ofctrl_desired_flow_usage-KB:74', 3);
+    write('node-2', 'received SIGHUP from 10.0.0.1:5432, pid=17', 2);
+    expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual([
+      'received SIGHUP from 10.0.0.1:5432, pid=17',
+    ]);
+  });
+
+  it('has the error that started the trouble before those that follow from it', async () => {
+    write('node-2', 'ERROR: cannot rename the key file', 20);
+    write('node-2', 'ERROR: fatal: no such certificate', 15, 12, 9, 6, 3, 1);
+    write('node-2', 'ERROR: a query has failed', 400);
+    expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual([
+      'ERROR: cannot rename the key file',
+      'ERROR: fatal: no such certificate',
+      'ERROR: a query has failed',
+    ]);
+  });
+
   it('has no evidence while Quorate changes the lab', async () => {
     write('node-2', 'ERROR: permission denied', 2);
     expect((await inspect({ warnings: [unexplained], state: 'forming' })).evidence).toBeUndefined();
@@ -237,6 +257,28 @@ describe('a healthy lab', () => {
     const view = await inspect();
     expect(view.warnings).toMatchObject([{ code: 'log/repeated-error', node: 'node-1', informational: true }]);
     expect(listTexts(view)).toEqual(['the backup has failed']);
+  });
+
+  it('has its new errors as evidence, and no other lines', async () => {
+    write('node-3', 'ERROR: the token is for another name', 100);
+    write('node-3', 'ERROR: cannot read 10.0.0.2:7, will create it', 5);
+    write('node-3', 'WARN: receive error: Connection reset by peer', 5);
+    write('node-3', 'reloading', 5);
+    write('node-3', 'ERROR: an old mistake', 1000);
+    const view = await inspect();
+    expect([view.warnings, listTexts(view)]).toEqual([[], ['ERROR: the token is for another name']]);
+  });
+
+  it('has no errors that the end of a fault explains', async () => {
+    write('node-1', 'ERROR: the disk is away', 40);
+    write('node-1', 'ERROR: connection refused', 10);
+    write('node-1', 'ERROR: syntax error', 10);
+    expect(listTexts(await inspect({ changedSecondsAgo: 30 }))).toEqual(['ERROR: syntax error']);
+  });
+
+  it('names the check that could not run', async () => {
+    const { unchecked } = await inspect();
+    expect(unchecked?.[0]).toEqual({ subject: 'files', reason: expect.stringContaining('were not recorded') });
   });
 
   it('gets it in the pause after a burst of retries', async () => {

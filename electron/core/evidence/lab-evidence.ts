@@ -6,15 +6,19 @@ import { listDetachedAddresses } from '../../engines/nodes/addresses.ts';
 import { readFileChanges } from './changes/read-file-changes.ts';
 import { buildInterfaceWarning, readDownInterfaces } from './down-interfaces.ts';
 import { EvidencePoll, type EvidenceSource } from './evidence-poll.ts';
-import type { EvidenceContext } from './evidence-source.ts';
+import type { EvidenceContext, EvidencePart, ReadEvidence } from './evidence-source.ts';
 import { LogEvidence } from './logs/log-evidence.ts';
 import { SuppliedQuotes } from './logs/supplied-quotes.ts';
 import { isLeftToItself, listTroubledNodes } from './troubled-nodes.ts';
 
-/** Gathers the evidence of the nodes in trouble while a lab is watched, and adds it to the lab's views. */
+/**
+ * Gathers evidence while a lab is watched, and adds it to the lab's views: that of the nodes in trouble, or else the
+ * changed files and new errors of all nodes.
+ */
 export class LabEvidence {
   readonly #polls: readonly EvidencePoll[];
   readonly #logs: LogEvidence;
+  readonly #healthyFiles: EvidencePoll;
   readonly #quotes = new SuppliedQuotes();
   #hasSettled = false;
 
@@ -37,11 +41,15 @@ export class LabEvidence {
     };
     const sources = [this.#logs, files, interfaces];
     this.#polls = sources.map((source) => new EvidencePoll(source, context.onChange));
+    // What a program rewrites by itself needs no explanation as long as nothing is wrong.
+    const read: ReadEvidence = (node, signal) =>
+      readFileChanges(context.engine, node, context.recipe, signal, { omitsRewrites: true });
+    this.#healthyFiles = new EvidencePoll({ subject: 'files', intervalMs: 60_000, read }, context.onChange);
   }
 
   /** True while the last view lacks evidence that is being read. */
   get isPending(): boolean {
-    return this.#logs.isPending || this.#polls.some(({ isPending }) => isPending);
+    return [this.#logs, this.#healthyFiles, ...this.#polls].some(({ isPending }) => isPending);
   }
 
   /**
@@ -77,25 +85,52 @@ export class LabEvidence {
     const troubledNodes = troubledNames.flatMap((name) => nodes.find(({ node }) => node === name) ?? []);
     this.#logs.setTroubledNodes(troubledNames);
     for (const poll of this.#polls) poll.setNodes(troubledNodes);
+    const isQuiet = troubledNodes.length === 0 && isLeftToItself(view);
+    const quietNodes = isQuiet ? nodes.filter(({ state }) => state === 'running') : [];
+    this.#healthyFiles.setNodes(quietNodes);
+    if (isQuiet) return isFaultCertain ? this.#withOpenPoints(view, quietNodes) : view;
     const evidence = troubledNodes
-      .map(({ node }) => this.#merge(node))
-      .filter(({ newLogLines, changes, gaps = [] }) => newLogLines.length + changes.length + gaps.length > 0);
+      .map(({ node }) =>
+        mergeParts(
+          node,
+          this.#polls.map((poll) => poll.get(node)),
+        ),
+      )
+      .filter(hasContent);
     return evidence.length === 0 ? view : this.#quotes.supply({ ...view, evidence });
   }
 
   close(): void {
-    this.#logs.close();
-    for (const poll of this.#polls) poll.close();
+    for (const source of [this.#logs, this.#healthyFiles, ...this.#polls]) source.close();
   }
 
-  #merge(node: string): NodeEvidence {
-    const parts = this.#polls.map((poll) => poll.get(node));
-    const gaps = parts.flatMap((part) => part.gaps ?? []);
+  /** Adds what a healthy lab does not explain, and names the checks that could not run. */
+  #withOpenPoints(view: LabView, nodes: readonly FoundNode[]): LabView {
+    const readParts = (node: string) => ({ logs: this.#logs.getNewErrors(node), files: this.#healthyFiles.get(node) });
+    const evidence = nodes.map(({ node }) => mergeParts(node, Object.values(readParts(node)))).filter(hasContent);
+    const unchecked = nodes.flatMap(({ node }) =>
+      Object.entries(readParts(node)).flatMap(([subject, { changes = [], gaps = [] }]) =>
+        // Beside changes, a gap says that there are more of them.
+        changes.length > 0 ? [] : gaps.map((reason) => ({ subject, reason })),
+      ),
+    );
     return {
-      node,
-      newLogLines: parts.flatMap(({ newLogLines = [] }) => newLogLines),
-      changes: parts.flatMap(({ changes = [] }) => changes),
-      ...(gaps.length > 0 && { gaps }),
+      ...view,
+      ...(evidence.length > 0 && { evidence }),
+      ...(unchecked.length > 0 && { unchecked: [...(view.unchecked ?? []), ...unchecked] }),
     };
   }
 }
+
+function mergeParts(node: string, parts: readonly EvidencePart[]): NodeEvidence {
+  const gaps = parts.flatMap((part) => part.gaps ?? []);
+  return {
+    node,
+    newLogLines: parts.flatMap(({ newLogLines = [] }) => newLogLines),
+    changes: parts.flatMap(({ changes = [] }) => changes),
+    ...(gaps.length > 0 && { gaps }),
+  };
+}
+
+const hasContent = ({ newLogLines, changes, gaps = [] }: NodeEvidence): boolean =>
+  newLogLines.length + changes.length + gaps.length > 0;

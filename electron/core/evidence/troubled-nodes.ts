@@ -17,7 +17,7 @@ export const isLeftToItself = (view: LabView): boolean =>
 
 /**
  * Lists the nodes whose evidence an operator would look at, the most suspect first:
- * 1. The nodes that a warning is about or quotes, that are down, or whose server does not work.
+ * 1. The nodes that a warning is about or quotes, that are down, whose server does not work, or that should be members.
  * 2. The leaders, which log what they see of the others.
  * 3. All other nodes, if something is wrong and no node is to blame.
  *
@@ -40,6 +40,9 @@ export function listTroubledNodes(view: LabView): readonly string[] {
           kind === 'stopped' || (kind === 'unknown' && asking !== true) || (impaired ?? refusesClients) !== undefined,
       )
       .map(({ node }) => node),
+    ...(view.state === 'incomplete' ? view.nodes.filter(({ outside }) => outside === true) : []).map(
+      ({ name }) => name,
+    ),
     ...faults.flatMap(({ quote }) => (quote?.log === undefined ? [] : [quote.node])),
   ];
   const leaders = view.databases.flatMap((database) => getTally(database).leaders);

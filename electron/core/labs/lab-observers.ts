@@ -59,8 +59,8 @@ export class LabObservers {
   readonly snapshotWatch: SnapshotWatch | null;
   /** Keeps repairs that have just failed from being offered again. */
   readonly failedRepairs: FailedRepairs | null;
-  /** Finds what is new in the logs and files of the nodes. */
-  readonly evidence: LabEvidence | null;
+  /** Finds what is new in the logs and files of the nodes. It is null until a watcher needs it. */
+  evidence: LabEvidence | null = null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
   usagePoll: UsagePoll | null = null;
   /** The poll of the connections of client nodes. It is null while the lab has none. */
@@ -73,7 +73,7 @@ export class LabObservers {
   constructor(
     private readonly dependencies: LabObserverDependencies,
     private readonly resources: LabResources,
-    recipe: Recipe,
+    private readonly recipe: Recipe,
     private readonly onChange: () => void,
   ) {
     const { lab, engine, records, now } = dependencies;
@@ -108,11 +108,6 @@ export class LabObservers {
             now,
           });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
-    const readLastChangeTime = () => this.#readLastChangeTime();
-    this.evidence =
-      records.gathersEvidence === true
-        ? new LabEvidence({ lab, engine, recipe, now, readLastChangeTime, onChange })
-        : null;
   }
 
   /** Whether every source has responded or timed out. */
@@ -127,12 +122,16 @@ export class LabObservers {
     return this.productObserver.isSettled() && sources.every((source) => source?.settled !== false);
   }
 
-  /** Passes the lab's current nodes on to each source. With `needsUsage`, it also starts the poll of their usage. */
-  followNodes({ needsUsage }: { readonly needsUsage: boolean }): void {
+  /** Passes the lab's current nodes on to each source. It also starts the optional sources that are needed. */
+  followNodes({ needsUsage, needsEvidence }: { readonly needsUsage: boolean; readonly needsEvidence: boolean }): void {
     const { listing, nodes, links } = this.resources;
-    const { engine, now } = this.dependencies;
+    const { lab, engine, records, now } = this.dependencies;
+    const { recipe, onChange } = this;
+    const readLastChangeTime = () => this.#readLastChangeTime();
+    if (needsEvidence && records.gathersEvidence === true)
+      this.evidence ??= new LabEvidence({ lab, engine, recipe, now, readLastChangeTime, onChange });
     this.snapshotWatch?.updateNodes(listing.nodes);
-    if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange: this.onChange });
+    if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange });
     this.usagePoll?.setNodes(listing.nodes);
     this.#followClients();
     this.productObserver.updateNodes(withTimeoutFactor(nodes, links));

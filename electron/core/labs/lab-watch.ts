@@ -194,7 +194,11 @@ export class LabWatch {
       this.dependencies.recorder.setObserving(this.dependencies.lab, true);
       this.#observers = this.#openObservers(recipe);
     }
-    this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ needsUsage }) => needsUsage) });
+    const watchers = [...this.#watchers];
+    this.#observers.followNodes({
+      needsUsage: watchers.some(({ needsUsage }) => needsUsage),
+      needsEvidence: watchers.some(({ needsEvidence = true }) => needsEvidence),
+    });
   }
 
   #openObservers(recipe: Recipe): LabObservers {

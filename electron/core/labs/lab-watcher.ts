@@ -8,6 +8,8 @@ export interface LabWatcher {
   readonly onEnd: (error: WireError | null) => void;
   /** Whether it needs the processor and memory usage of the nodes. */
   readonly needsUsage: boolean;
+  /** Whether it needs the evidence, and the warnings that follow from it. Default: true. */
+  readonly needsEvidence?: boolean;
   /** Set if no further watcher is expected after this one, so that the observers close at once when it leaves. */
   readonly needsOneView?: boolean;
   /**

@@ -16,6 +16,8 @@ export interface SettleOptions {
   readonly waitsForWarnings?: boolean;
   /** Also measure the processor and memory usage of the nodes. */
   readonly measuresUsage?: boolean | undefined;
+  /** Also read the logs and files of the nodes. Default: true. */
+  readonly gathersEvidence?: boolean;
   /** Set if the caller needs no further view. The observers then close at once, unless they have other watchers. */
   readonly isLastView?: true;
 }
@@ -43,6 +45,7 @@ export function waitForSettledView(lab: string, labWatch: LabWatch, options: Set
     let unsubscribe = () => {};
     unsubscribe = labWatch.subscribe({
       needsUsage: options.measuresUsage === true,
+      needsEvidence: options.gathersEvidence !== false,
       needsOneView: options.isLastView === true,
       isReady: isSettled,
       onView: (view) => {

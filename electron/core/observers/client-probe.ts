@@ -188,7 +188,7 @@ class ClientPaths implements ObserverPart {
       database: {
         ...database,
         replicas,
-        ...getClientCheckField(writePath),
+        ...(writePath === undefined ? this.#explainMissingCheck(database) : getClientCheckField(writePath)),
         ...this.#getOutageField(database, writeFailure),
       },
       warnings: failures.map((failure) => this.#buildWarning(database, failure)),
@@ -231,6 +231,14 @@ class ClientPaths implements ObserverPart {
       },
       warnings: failure === undefined ? [] : [this.#buildWarning(database, failure)],
     };
+  }
+
+  #explainMissingCheck(database: DatabaseView): Pick<DatabaseView, 'whyNoClientCheck'> {
+    const { state, leader } = getQuorum(database);
+    if (state !== 'quorum' || leader === null || database.outage !== undefined || this.#isClosed) return {};
+    const hasClient = this.#listPreferredClients(leader).length > 0;
+    const reason = hasClient ? 'its address for clients is not known' : 'no node has what a client needs';
+    return { whyNoClientCheck: `No client has tried ${database.title} on ${leader}, because ${reason}.` };
   }
 
   /** Returns the outage that a failure on the write path causes, unless the database already has an outage. */

@@ -48,6 +48,8 @@ export const labCalls = {
     usage: v.optional(v.boolean()),
     /** Whether to wait for the warnings that take time to detect. Default: true. */
     warnings: v.optional(v.boolean()),
+    /** Whether to read the logs and files of the nodes. Default: as `warnings`. */
+    evidence: v.optional(v.boolean()),
     /** Whether to ignore what was observed before, and so see what a new process would see. Default: false. */
     afresh: v.optional(v.boolean()),
   }),

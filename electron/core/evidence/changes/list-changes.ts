@@ -114,7 +114,11 @@ function foldFolders(differences: readonly FileDifference[]): readonly FileDiffe
  * Turns the differences from a baseline into the changes to show, with secrets masked. The newest come first. Two kinds
  * come last, so that they bury nothing: what a program has rewritten, and the same change to many files of a folder.
  */
-export function listChanges(allDifferences: readonly FileDifference[], files: NodeFiles = {}): readonly FileChange[] {
+export function listChanges(
+  allDifferences: readonly FileDifference[],
+  files: NodeFiles = {},
+  { omitsRewrites = false } = {},
+): readonly FileChange[] {
   const differences = foldFolders(
     allDifferences.filter(({ path }) => files.ignored?.some((ignored) => isWithin(path, ignored)) !== true),
   );
@@ -124,6 +128,7 @@ export function listChanges(allDifferences: readonly FileDifference[], files: No
       const ancestors = listAncestors(difference.path).flatMap((path) => differenceByPath.get(path) ?? []);
       return [...listPermissionChanges(difference, ancestors), ...listContentChanges(difference, files)];
     })
+    .filter(({ isRewrite }) => !(isRewrite && omitsRewrites))
     .toSorted((a, b) => b.latestAt - a.latestAt);
   const alikeCounts = new Map<string, number>();
   return changes

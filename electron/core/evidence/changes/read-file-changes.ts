@@ -19,6 +19,7 @@ const exitCodes = { noBaseline: 3, damagedBaseline: 4 };
 
 /**
  * Compares the files of a node with its baseline. It runs one command, and keeps no state.
+ * @param options.omitsRewrites leaves out the files that programs rewrite by themselves
  * @returns the changes, and whole sentences about what could not be compared
  * @throws LabError if the command cannot be run, or fails
  */
@@ -27,6 +28,7 @@ export async function readFileChanges(
   { id, node, state }: Pick<FoundNode, 'id' | 'node' | 'state'>,
   { files }: Pick<Recipe, 'files'>,
   signal: AbortSignal,
+  options: { readonly omitsRewrites?: boolean } = {},
 ): Promise<{ readonly changes: readonly FileChange[]; readonly gaps: readonly string[] }> {
   const giveUp = (reason: string) => ({ changes: [], gaps: [`The files of ${node} cannot be compared${reason}.`] });
   if (state !== 'running') return giveUp(' while it is not running');
@@ -42,7 +44,7 @@ export async function readFileChanges(
     throw new LabError('command/failed', stderr.trim().split('\n').at(-1) || `The comparison ended with ${exitCode}.`);
 
   const { differences, unreadablePaths } = parseComparison(stdout);
-  const changes = listChanges(differences, files);
+  const changes = listChanges(differences, files, options);
   const omittedCount = changes.length - maxChanges;
   const namedFolders = [
     ...unreadablePaths.slice(0, maxNamedFolders).map(escapeControlCharacters),

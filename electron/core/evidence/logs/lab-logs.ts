@@ -48,7 +48,7 @@ export class LabLogs {
 
   /**
    * Reads the lines that were added to a node's logs.
-   * @param changedSince skips the logs that have not changed since then
+   * @param changedSince skips the logs that have not changed since then, or since the deploy
    * @returns a sentence for each log that could not be read
    */
   poll(node: FoundNode, changedSince?: Millis): Promise<readonly string[]> {

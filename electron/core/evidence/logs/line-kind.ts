@@ -40,6 +40,11 @@ const accessPattern = /authenticat|password|certificate|replica|no space|read-on
 const recoveryPattern =
   /(?<!not |n't |be )\b(?:(?:re)?connected|established|(?:re)?started|ready|elected|became|joined|resumed|recovered|restored|solved|reload(?:ed|ing)|listening|succe(?:ss|ssful|ssfully|eded)|online|is up)\b/i;
 
+/** Matches a counter or a measurement, e.g. `cells:4321`, `total=0.03` or `13824 kB`. */
+const measurementPattern = /[A-Za-z][:=] ?\d+(?:\.\d+)?(?![.:]?\w)|\d ?(?:[kKMG]i?B|bytes|ms|%)(?!\w)/g;
+const housekeepingPattern = /\b(?:resident set|memory usage|cpu usage|checkpoint|compact\w+|statistics|coverage)\b/i;
+const minMeasurements = 3;
+
 /** What a line's level and words say. */
 export interface LineTraits {
   /** It reports that something has failed, at whatever level. */
@@ -50,9 +55,14 @@ export interface LineTraits {
   readonly isProbed: boolean;
   /** It is about a connection that the other side has dropped, as health checks and probes do all the time. */
   readonly isHangUp: boolean;
+  /** It only reports figures or housekeeping, at a level that marks it as normal. */
+  readonly isStatistic: boolean;
   /** How likely it is to name the cause of a fault, from 0 for routine to about 6. */
   readonly weight: number;
 }
+
+/** The weight of a failure that is more than a complaint about a connection. */
+export const minCauseWeight = 2.5;
 
 /** Judges a line. The level of a line without a timestamp is only inherited, and does not count. */
 export function getLineTraits({ text, level, untimed }: LogLine): LineTraits {
@@ -71,9 +81,13 @@ export function getLineTraits({ text, level, untimed }: LogLine): LineTraits {
     // Whatever stops one program makes all others complain about their connections.
     isNotable && isAboutNetwork && !hasReason ? -1 : 0,
   ];
+  const isRecovery = !isFailure && recoveryPattern.test(words);
+  const hasFigures =
+    housekeepingPattern.test(words) || (words.match(measurementPattern) ?? []).length >= minMeasurements;
   return {
     isFailure,
-    isRecovery: !isFailure && recoveryPattern.test(words),
+    isRecovery,
+    isStatistic: hasFigures && !isNotable && !hasReason && !isRecovery && !isAboutNetwork,
     isProbed: isAboutNetwork || accessPattern.test(words),
     isHangUp: hangUpPattern.test(words),
     weight: weights.reduce((sum, weight) => sum + weight),

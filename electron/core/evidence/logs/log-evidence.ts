@@ -9,7 +9,7 @@ import type { EvidenceContext, EvidencePart } from '../evidence-source.ts';
 import { isLeftToItself } from '../troubled-nodes.ts';
 import type { KindTally } from './kind-tally.ts';
 import { LabLogs } from './lab-logs.ts';
-import { RepeatedErrorWatch } from './repeated-error-watch.ts';
+import { HealthyLogWatch } from './healthy-log-watch.ts';
 import { chooseTellingLines } from './telling-lines.ts';
 
 /** How long a fault can be in the logs before a view shows it. */
@@ -23,7 +23,7 @@ export class LogEvidence implements EvidenceSource {
   readonly intervalMs = 5000;
   readonly #abortController = new AbortController();
   readonly #logs: LabLogs;
-  readonly #repeatedErrors: RepeatedErrorWatch;
+  readonly #healthyWatch: HealthyLogWatch;
   #nodes: readonly FoundNode[] = [];
   #troubledNodes: readonly string[] = [];
   /** When this process last saw the lab without any trouble. */
@@ -33,12 +33,12 @@ export class LogEvidence implements EvidenceSource {
     // Each running command listens to the signal, and all nodes are read at once.
     setMaxListeners(Infinity, this.#abortController.signal);
     this.#logs = new LabLogs(context.engine, context.recipe.logs ?? [], this.#abortController.signal);
-    this.#repeatedErrors = new RepeatedErrorWatch(context, this.#logs);
+    this.#healthyWatch = new HealthyLogWatch(context, this.#logs);
   }
 
   /** True while the logs of a healthy lab are checked for the first time. */
   get isPending(): boolean {
-    return this.#repeatedErrors.isPending;
+    return this.#healthyWatch.isPending;
   }
 
   /**
@@ -50,10 +50,15 @@ export class LogEvidence implements EvidenceSource {
     this.#nodes = nodes;
     this.#logs.keepOnly(nodes);
     const isHealthy = isLeftToItself(view) && explainUnhealthy(view) === null;
-    this.#repeatedErrors.follow(nodes, view.state === 'forming' || (isSettled && !isHealthy));
-    const warnings = isHealthy ? this.#repeatedErrors.warnings : [];
+    this.#healthyWatch.follow(nodes, view.state === 'forming' || (isSettled && !isHealthy));
+    const warnings = isHealthy ? this.#healthyWatch.warnings : [];
     if (isHealthy && isSettled && warnings.length === 0 && !this.isPending) this.#healthyAt = view.at;
     return warnings;
+  }
+
+  /** Returns the new errors of a node, as long as nothing is wrong with the lab. */
+  getNewErrors(node: string): EvidencePart {
+    return this.#healthyWatch.get(node);
   }
 
   /** Takes note of the nodes in trouble. The others are bystanders, whose lines are probably routine. */
@@ -92,6 +97,6 @@ export class LogEvidence implements EvidenceSource {
 
   close(): void {
     this.#abortController.abort();
-    this.#repeatedErrors.close();
+    this.#healthyWatch.close();
   }
 }

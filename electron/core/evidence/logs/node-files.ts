@@ -3,6 +3,7 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
+import { baselineTimePath } from '../changes/baseline-file.ts';
 
 /** The current state of one log file in a node. */
 export interface NodeLogFile {
@@ -11,6 +12,8 @@ export interface NodeLogFile {
   readonly inode: string | null;
   readonly size: number;
   readonly changedAt: Millis;
+  /** When the node's baseline was recorded. Missing if it has none, or is not running. */
+  readonly deployedAt?: Millis;
   /** Reads the file's text between two byte offsets. The end is `size` by default. */
   readonly read: (startOffset: number, endOffset?: number) => Promise<string>;
 }
@@ -31,18 +34,24 @@ export async function listLogsOfRunningNode(
   signal: AbortSignal,
 ): Promise<readonly NodeLogFile[]> {
   const run = async (...command: readonly string[]) => {
-    const result = await engine.exec(id, command, { timeoutMs: readTimeoutMs * timeoutFactor, signal });
+    const result = await engine.exec(id, command, { timeoutMs: readTimeoutMs * timeoutFactor, signal, isPoll: true });
     if (result.timedOut)
       throw new LabError('command/failed', `No response within ${(readTimeoutMs * timeoutFactor) / 1000} s.`);
     return result;
   };
   // Prints one line per file: inode, size, modification time in seconds, user id, group id and path.
-  const statResult = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...logs.map(({ path }) => path));
+  const paths = [...logs.map(({ path }) => path), baselineTimePath];
+  const statResult = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...paths);
   // Missing files are no error, because a node does not have every log of its recipe.
-  const errors = statResult.stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
+  const errors = statResult.stderr
+    .split('\n')
+    .filter((line) => line !== '' && !line.includes('No such file') && !line.includes(baselineTimePath));
   if (errors.length > 0) throw new LabError('command/failed', errors.join(' '));
-  return statResult.stdout.split('\n').flatMap((line) => {
-    const [inode = '', size, modifiedAtSeconds, userId, groupId, path] = line.split(' ');
+  const rows = statResult.stdout.split('\n').map((line) => line.split(' '));
+  const toMillis = (seconds: string | undefined) => Math.round(Number(seconds) * 1000);
+  const baselineRow = rows.find((row) => row.at(-1) === baselineTimePath);
+  const deployTime = baselineRow && { deployedAt: toMillis(baselineRow[2]) };
+  return rows.flatMap(([inode = '', size, modifiedAtSeconds, userId, groupId, path]) => {
     const log = logs.find((candidate) => candidate.path === path);
     if (log === undefined) return [];
     const read = async (startOffset: number, endOffset = Number(size)) => {
@@ -56,7 +65,7 @@ export async function listLogsOfRunningNode(
       if (result.exitCode !== 0) throw new LabError('command/failed', result.stderr.trim());
       return result.stdout;
     };
-    return [{ log, inode, size: Number(size), changedAt: Math.round(Number(modifiedAtSeconds) * 1000), read }];
+    return [{ log, inode, size: Number(size), changedAt: toMillis(modifiedAtSeconds), ...deployTime, read }];
   });
 }
 

@@ -45,9 +45,9 @@ export class NodeLogReader {
   /**
    * Returns the new lines. It never throws: a file that cannot be read becomes a note, and is tried again at the next
    * poll.
-   * @param changedSince leaves the files that have not changed since then to a later poll
+   * @param changedSince leaves the files that have not changed since then, or since the deploy, to a later poll
    */
-  async poll(node: FoundNode, signal: AbortSignal, changedSince = -Infinity): Promise<NewLogLines> {
+  async poll(node: FoundNode, signal: AbortSignal, changedSince?: Millis): Promise<NewLogLines> {
     const isRunning = node.state === 'running';
     const stopKey = `${node.id} ${node.state} ${node.since}`;
     if (!isRunning && this.#lastStoppedRead?.stopKey === stopKey)
@@ -65,7 +65,9 @@ export class NodeLogReader {
         ? listLogsOfRunningNode(this.engine, node, this.logs, signal)
         : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
-      for (const file of files.filter(({ changedAt }) => changedAt >= changedSince)) {
+      const isDue = ({ changedAt, deployedAt = 0 }: NodeLogFile) =>
+        changedSince === undefined || changedAt >= Math.max(changedSince, deployedAt);
+      for (const file of files.filter(isDue)) {
         const fileResult = await this.#readNewLines(node, file).catch((thrown: unknown) =>
           addFailureNote(file.log.path, thrown),
         );

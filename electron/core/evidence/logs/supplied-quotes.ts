@@ -1,12 +1,10 @@
 import type { NewLogLine } from '../../../../shared/model/evidence.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import type { Warning } from '../../../../shared/model/warning.ts';
-import { getLineKind, getLineTraits } from './line-kind.ts';
+import { listSubjects, type Warning } from '../../../../shared/model/warning.ts';
+import { getLineKind, getLineTraits, minCauseWeight } from './line-kind.ts';
 import { canExplainProblem } from './unrelated-quotes.ts';
 
-/** The weight of a failure that is more than a complaint about a connection; see `LineTraits.weight`. */
-const minWeight = 2.5;
 const maxRetryGapMs = 20_000;
 
 const weigh = (text: string, level: NewLogLine['level']): number =>
@@ -34,14 +32,14 @@ export class SuppliedQuotes {
 }
 
 function findBetterLine(warning: Warning, { evidence = [], nodes, at }: LabView): NewLogLine | undefined {
-  const { node, quote, message, isCauseUnknown, informational, peers } = warning;
+  const { node, quote, isCauseUnknown, informational, peers } = warning;
   // What a client was told is what the warning is about.
   const isClientError = quote !== undefined && quote.log === undefined;
   if (node === undefined || isCauseUnknown !== true || informational === true || isClientError) return undefined;
   const mentions = (text: string, word: string) => text.split(/[^\w.-]+|\.(?!\d)/).includes(word);
   const isAboutOthers = ({ text }: NewLogLine) => {
     const named = nodes.filter(({ addresses }) => addresses.some(({ address }) => mentions(text, address)));
-    return named.length > 0 && named.every(({ name }) => name !== node && !mentions(message, name));
+    return named.length > 0 && named.every(({ name }) => !listSubjects(warning).includes(name));
   };
   // A program that cannot connect keeps trying, so the line with its reason recurs.
   const isPast = ({ hasEnded, lastAt }: NewLogLine) =>
@@ -51,6 +49,6 @@ function findBetterLine(warning: Warning, { evidence = [], nodes, at }: LabView)
   const line = evidence
     .find((one) => one.node === node)
     ?.newLogLines.find((one) => !isAboutOthers(one) && !isPast(one) && canExplain(one));
-  if (line === undefined || weigh(line.text, line.level) < minWeight) return undefined;
+  if (line === undefined || weigh(line.text, line.level) < minCauseWeight) return undefined;
   return quote === undefined || weigh(line.text, line.level) > weigh(quote.text, 'error') ? line : undefined;
 }

@@ -14,6 +14,7 @@ import { withReplacementAdvice } from './explain/replacement-advice.ts';
 import { withStaleMembershipWarnings } from './explain/stale-membership.ts';
 import { adding, type Pass, type PassContext } from './pass.ts';
 import { withClientViews } from './present/client-views.ts';
+import { withUncheckedClients } from './present/unchecked-clients.ts';
 import { withUnconfirmedWarnings } from './present/unconfirmed.ts';
 
 /** What is wrong? Each pass adds the warnings of one source, and changes none. */
@@ -42,6 +43,7 @@ const present: readonly Pass[] = [
   (view, { listExcuses }) => listExcuses(view).reduce(applyExcuse, view),
   (view, { observers, resources }) =>
     observers?.evidence?.annotateView(view, resources.listing.nodes, observers.settled) ?? view,
+  withUncheckedClients,
   withUnconfirmedWarnings,
   withRootCauses,
   withClientViews,

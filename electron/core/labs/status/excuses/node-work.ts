@@ -19,7 +19,7 @@ import { applyExcuse, type Excuse } from './excuse.ts';
 export function showNodeWork(plainView: LabView, work: CurrentWork | null): LabView {
   if (work === null) return plainView;
   const { evidence: allEvidence = [], ...view } = withRootCauses(
-    applyExcuse(omitKeys(plainView, 'unconfirmed'), toExcuse(work)),
+    applyExcuse(omitKeys(plainView, 'unconfirmed', 'unchecked'), toExcuse(work)),
   );
   const hasOtherWarning = view.warnings.some((one) => !isWorkNotice(one) && one.code !== 'change/running');
   const evidence = hasOtherWarning ? allEvidence.filter(({ node }) => !work.nodes.includes(node)) : [];
