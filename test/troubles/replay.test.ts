@@ -1,5 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { formatInspection } from '../../electron/cli/labs/inspect.ts';
+import { buildLabInspection } from '../../electron/cli/labs/inspection.ts';
 import { addHintsFromWarning, buildInitialHints } from '../../electron/features/challenges/diagnose.ts';
 import type { Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
 import { getIdleHeadline } from '../../electron/features/trials/checks/prediction.ts';
@@ -171,6 +173,16 @@ function expectHints({ view, moments, trouble, cast, info: { actions } }: Replay
   expect(repair.join('\n'), 'the last hint').toContain(trouble.mend === undefined ? first?.command : known.mend[0]);
 }
 
+function expectShortInspection({ initialPoll: view, info }: Replayed) {
+  const inspection = buildLabInspection(view, [], { card: { ...info, image: 'unknown' } });
+  const lines = formatInspection(inspection);
+  const top = lines.slice(0, lines.indexOf(''));
+  expect(top.flatMap((line) => line.match(/.{1,80}/g)).length, 'rows above the tables').toBeLessThanOrEqual(24);
+  if (inspection.verdict.healthy) return;
+  expect(top[2], 'the line after the headline').toMatch(/^(warning|cause): /);
+  expect(lines.join()).not.toContain('To connect');
+}
+
 describe.each([...quorateRecipes.keys()])('%s', (name) => {
   const subject = getRecipeSubject(name);
   for (const trouble of subject.troubles) {
@@ -184,6 +196,7 @@ describe.each([...quorateRecipes.keys()])('%s', (name) => {
       expectKills(replayed);
       expectRepairs(replayed);
       expectIncidentCard(replayed);
+      expectShortInspection(replayed);
       if (trouble.challenge !== undefined && replayed.moments.some(({ kind }) => kind === 'repaired'))
         expectHints(replayed);
     });

@@ -1,5 +1,5 @@
 import { mergeEvidence } from '../../../shared/incident/merge-evidence.ts';
-import type { NodeEvidence } from '../../../shared/model/evidence.ts';
+import type { NodeEvidence, SkippedCheck } from '../../../shared/model/evidence.ts';
 import {
   describeRepetition,
   evidenceTitles,
@@ -8,8 +8,9 @@ import {
 } from '../../../shared/text/evidence.ts';
 
 /** Formats the evidence for `quorate inspect`. Each section that has content begins with an empty line. */
-export function formatEvidence(evidence: readonly NodeEvidence[]): string[] {
-  const { newLogLines, changes, gaps } = mergeEvidence(evidence);
+export function formatEvidence(evidence: readonly NodeEvidence[], unchecked: readonly SkippedCheck[] = []): string[] {
+  const { newLogLines, changes, gaps: evidenceGaps } = mergeEvidence(evidence);
+  const gaps = [...new Set([...evidenceGaps, ...unchecked.map(({ reason }) => reason)])];
   const linesByNode = evidence.flatMap(({ node }) => newLogLines.filter(({ nodes }) => nodes[0] === node));
   const logLines = linesByNode.map(
     (line) => `  ${line.nodes.join(', ')}, ${line.file}, ${describeRepetition(line)}: ${line.text.trim()}`,

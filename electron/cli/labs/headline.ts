@@ -55,13 +55,15 @@ type LabWithRepairs = Pick<LabView, 'name' | 'warnings'> & HeadlineWithRepairs;
 /**
  * Formats the headline, followed by the numbered repairs and the command that runs one. The repairs are alternatives,
  * not consecutive steps. If a repair only works after another step, such as an edit, its line has the whole advice.
+ * @param causes the lines between the headline and the repairs
  */
-export function formatHeadlineWithRepairs(lab: LabWithRepairs): string[] {
+export function formatHeadlineWithRepairs(lab: LabWithRepairs, causes: readonly string[] = []): string[] {
   const { name, headline, repairs } = lab;
   const hint =
     repairs.length === 1 ? `To run it: quorate repair ${name} 1` : `To run one of them: quorate repair ${name} NUMBER`;
   return [
     formatHeadlineText(headline),
+    ...causes,
     ...repairs.flatMap((repair) => formatRepair(lab, repair)),
     ...(repairs.length === 0 ? [] : [`  ${hint}`]),
   ];

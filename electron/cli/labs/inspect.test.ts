@@ -168,9 +168,8 @@ it('prints the write of a client, and the error of a warning with the command th
   const quote = { node: 'node-2', text: 'FATAL: no slot', log: { file: 'postgresql', at: 1500 } };
   const warnings = [{ code: 'replica/not-in-sync', message: 'It is behind.', fix: 'Create it.', quote }] as const;
   const out = await printed([], { databases: [cluster(['up'], true, { clientCheck })], warnings });
-  expect(out.split('\n').slice(-5, -1)).toEqual([
-    '  A client on node-2 cannot write to tcp:10.0.0.1:6641 (tried without a commit).',
-    '',
+  expect(out).toContain('  A client on node-2 cannot write to tcp:10.0.0.1:6641 (tried without a commit).');
+  expect(out.split('\n').slice(2, 4)).toEqual([
     'warning: It is behind. node-2 logged: "FATAL: no slot" (Create it.) [replica/not-in-sync]',
     '  log: quorate logs a node-2 --file postgresql --since 1970-01-01T00:00:01.500Z',
   ]);
@@ -197,19 +196,39 @@ it.each([
   expect(await printed([], { databases: [{ ...whole, replicas }] })).toMatch(row);
 });
 
-it('prints the consequences of a warning under it', async () => {
+it('prints the causes above the tables, and their consequences below', async () => {
   const followsFrom = { code: 'replica/crashing', node: 'node-2' } as const;
   const warnings = [
     { code: 'replica/behind', node: 'node-3', message: 'node-3 is behind.', followsFrom },
     { ...followsFrom, message: 'node-2 keeps crashing.' },
     { code: 'disk/fault', node: 'node-1', message: 'The disk is slow.' },
   ] as const;
-  expect(await printed([], { warnings })).toContain(
-    [
-      'warning: node-2 keeps crashing. [replica/crashing]',
-      '  What follows from it:',
-      '    warning: node-3 is behind. [replica/behind]',
-      'warning: The disk is slow. [disk/fault]',
-    ].join('\n'),
+  expect((await printed([], { warnings })).split('\n').slice(2, -1)).toEqual([
+    'warning: node-2 keeps crashing. [replica/crashing]',
+    'warning: The disk is slow. [disk/fault]',
+    '',
+    'NODE  STATE  ADDRESSES  SERVICES',
+    '',
+    'What follows from "node-2 keeps crashing."',
+    '  warning: node-3 is behind. [replica/behind]',
+  ]);
+});
+
+it('moves the causes that do not fit one screen below the tables', async () => {
+  const warnings = Array.from({ length: 30 }, (_, n) => ({ code: 'disk/fault', message: `Disk ${n}.` }) as const);
+  const lines = (await printed([], { warnings })).split('\n');
+  expect(lines.slice(23, 25)).toEqual(['9 more warnings follow the tables.', '']);
+  expect(lines.filter((line) => line.startsWith('warning: '))).toHaveLength(30);
+});
+
+it('says below the headline what is not confirmed or not checked', async () => {
+  const unconfirmed = [{ code: 'member/pending', message: 'node-3 is still joining.' }] as const;
+  const lines = (await printed([], { unconfirmed, unchecked: [{ subject: 'files', reason: 'No baseline.' }] })).split(
+    '\n',
   );
+  expect([...lines.slice(2, 4), lines.at(-2)]).toEqual([
+    'Not yet confirmed: node-3 is still joining. [member/pending]',
+    'Not checked: files, for the reasons at the end.',
+    'No baseline.',
+  ]);
 });

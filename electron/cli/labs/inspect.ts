@@ -5,7 +5,6 @@ import type { Replica, ReplicaKind, ReplicaSync } from '../../../shared/model/re
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabConnection, LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
-import { foldWarnings, type Warning } from '../../../shared/model/warning.ts';
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
 import { isUnlistedNode } from '../../../shared/model/members.ts';
 import { listLabLinks } from '../../../shared/links/reach.ts';
@@ -15,26 +14,19 @@ import { requireEngine, printResult, formatTable, type CliContext } from '../cli
 import { getUserShell } from '../process/user-shell.ts';
 import { formatEvidence } from './evidence-lines.ts';
 import { formatFollowUps } from './follow-ups.ts';
-import { formatHeadlineWithRepairs, withRepairNumbers } from './headline.ts';
+import { formatHeadlineWithRepairs } from './headline.ts';
 import { buildLabInspection, type LabInspection } from './inspection.ts';
 import { formatLinkFaults } from './link-lines.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
-import type { Quote } from '../../../shared/model/quote.ts';
-import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
 import { formatRecipeCaveats } from './recipe-lines.ts';
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
+import { formatOpenPoints, formatWarnings } from './warning-lines.ts';
 import { formatZones } from './zone-lines.ts';
 import { formatClientNodes } from './client-lines.ts';
 
-/**
- * Formats the `quorate logs` command that shows a quoted error in context. Returns no lines if the error is not from a
- * log.
- */
-const formatLogCommand = (lab: string, { node, log }: Quote): string[] =>
-  log === undefined
-    ? []
-    : [`  log: quorate logs ${lab} ${node} --file ${log.file} --since ${new Date(log.at).toISOString()}`];
+/** The headline, the causes and the repairs must fit a classic terminal. */
+const firstScreen = { rows: 24, columns: 80 };
 
 /** Only recipe folders have a version. */
 const usesRecipeFolder = ({ recipeVersion }: LabView['request']): boolean => recipeVersion !== undefined;
@@ -61,11 +53,12 @@ export async function getLabRecipe(cli: CliContext, { name: lab, request }: LabV
 }
 
 /**
- * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the client nodes, the zones,
- * the link faults, the databases, the members, the cluster's settings, the product's own objects (`entities`), how to
- * connect, the warnings, and the evidence. A section without content is left out.
+ * Formats the text output of `quorate inspect`. It begins with the headline, the causes of a trouble and its repairs.
+ * Then follow the nodes, the client nodes, the zones, the link faults, the databases, the members, the cluster's
+ * settings, the product's own objects (`entities`), how to connect to a healthy lab, the other warnings, and the
+ * evidence. A section without content is left out.
  */
-function formatInspection(view: LabInspection): string[] {
+export function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   const hasZones = view.nodes.some(({ zone }) => zone !== undefined);
@@ -75,9 +68,14 @@ function formatInspection(view: LabInspection): string[] {
   const { clients = [] } = view;
   const linkFaults = [...listLabLinks(view), ...new Set(clients.flatMap(({ links }) => links))];
   const engineTargetSuffix = view.place === undefined ? '' : `, on ${view.place}`;
-  return [
+  const formatTop = (causes: readonly string[]) => [
     `${view.name} (${view.recipeTitle}), ${state}${engineTargetSuffix}`,
-    ...formatHeadlineWithRepairs(view),
+    ...formatHeadlineWithRepairs(view, causes),
+  ];
+  const warnings = formatWarnings(view, (causes) => countRows(formatTop(causes)) <= firstScreen.rows);
+  return [
+    ...formatTop(warnings.causes),
+    ...formatOpenPoints(view),
     ...formatRecipeCaveats(view.recipe),
     '',
     ...formatTable([
@@ -111,18 +109,14 @@ function formatInspection(view: LabInspection): string[] {
     ...(view.members.length === 0 ? [] : ['', ...formatMembers(view)]),
     ...(view.config === undefined ? [] : ['', ...formatTable([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
     ...formatEntities(view.entities?.entities ?? []),
-    ...(view.connections ?? []).flatMap(formatConnection),
-    ...(view.warnings.length === 0 ? [] : ['']),
-    ...foldWarnings(view.warnings)
-      .flatMap(({ warning, consequences }) => [
-        ...formatWarning(view.name, warning),
-        ...(consequences.length === 0 ? [] : ['  What follows from it:']),
-        ...consequences.flatMap((consequence) => formatWarning(view.name, consequence)).map((line) => `    ${line}`),
-      ])
-      .map((line) => withRepairNumbers(view, line)),
-    ...formatEvidence(view.evidence ?? []),
+    ...(view.verdict.healthy ? (view.connections ?? []).flatMap(formatConnection) : []),
+    ...(warnings.details.length === 0 ? [] : ['', ...warnings.details]),
+    ...formatEvidence(view.evidence ?? [], view.unchecked),
   ];
 }
+
+const countRows = (lines: readonly string[]): number =>
+  lines.reduce((sum, line) => sum + Math.ceil(line.length / firstScreen.columns), 0);
 
 const formatConnection = ({
   title,
@@ -286,17 +280,5 @@ function formatEntities(entities: readonly EntityView[]): string[] {
         .filter(({ explains }) => explains === true)
         .map(({ label, value }) => `${name}, ${label.toLowerCase()}: ${value}`),
     ),
-  ];
-}
-
-/**
- * Formats a warning together with its quoted error on one line, so that `grep` finds all of it. A second line has the
- * command that shows the error in its log.
- */
-function formatWarning(lab: string, { message, fix, code, quote }: Warning): string[] {
-  const quoteText = quote === undefined ? '' : ` ${describeQuoteSource(quote)}: "${quote.text}"`;
-  return [
-    `warning: ${message}${quoteText}${fix ? ` (${fix})` : ''} [${code}]`,
-    ...(quote === undefined ? [] : formatLogCommand(lab, quote)),
   ];
 }
