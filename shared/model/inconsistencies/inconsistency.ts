@@ -3,7 +3,7 @@ import type { Warning } from '../warning.ts';
 /** Observations of a lab that contradict each other, or the lab's nodes. */
 export interface Inconsistency {
   readonly warning: Warning;
-  /** The ids, names and addresses of what is inconsistent. A warning that has one of them reports the same thing. */
+  /** The ids, names and addresses of what is inconsistent. A warning with such a subject reports the same thing. */
   readonly names: readonly string[];
   /** The nodes whose known fault would explain it, so that a warning about one of them makes this one needless. */
   readonly explainedBy?: readonly string[];

@@ -156,6 +156,8 @@ it('is silent during a run of any process, and about what a product has reported
   const databases = [listing(ghost)];
   expect(check(databases, { state: 'forming' })).toEqual([]);
   expect(check(databases, { warnings: [{ code: 'change/running', message: '' }] })).toEqual([]);
-  expect(check(databases, { warnings: [{ code: 'replica/leftover', message: 'It counts (beef).' }] })).toEqual([]);
-  expect(check(databases, { warnings: [{ code: 'replica/leftover', message: 'It counts beefy.' }] })).toHaveLength(1);
+  const beside = (...subjects: string[]) =>
+    check(databases, { warnings: [{ code: 'replica/leftover', message: 'It counts beef.', subjects }] });
+  expect([beside('beef'), beside('127.0.0.1')]).toEqual([[], []]);
+  expect(beside('beefy', '1')).toHaveLength(1);
 });

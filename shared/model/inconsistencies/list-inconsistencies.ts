@@ -2,7 +2,7 @@ import { isEffectWarning } from '../../incident/faults.ts';
 import { mentionsWord } from '../../text/mentions.ts';
 import { isChangedByOtherProcess } from '../../verdict/other-process.ts';
 import type { LabView } from '../lab.ts';
-import type { Warning } from '../warning.ts';
+import { listSubjects, type Warning } from '../warning.ts';
 import { checkEntities } from './entities.ts';
 import { checkMembers, checkServerIds } from './identities.ts';
 import type { Inconsistency } from './inconsistency.ts';
@@ -26,7 +26,7 @@ export function listInconsistencies(view: LabView): readonly Warning[] {
     causes.some((warning) => warning.node === node) ||
     view.nodes.some(({ name, state, cut }) => name === node && (state !== 'running' || cut));
   const isReportedBy = (warnings: readonly Warning[], { names }: Inconsistency) =>
-    warnings.some(({ message }) => names.some((name) => isDistinctive(name) && mentionsWord(message, name)));
+    warnings.flatMap(listSubjects).some((subject) => names.some((name) => isSameThing(name, subject)));
   const found: Warning[] = [];
   for (const inconsistency of inconsistencies) {
     const { warning, explainedBy = [] } = inconsistency;
@@ -42,10 +42,11 @@ export function listInconsistencies(view: LabView): readonly Warning[] {
       isLeftover ||
       explainedBy.some(hasKnownFault) ||
       isReportedBy([...causes, ...earlierOnes].filter(isComparable), inconsistency);
-    if (!isKnown) found.push(warning);
+    if (!isKnown) found.push({ ...warning, subjects: inconsistency.names });
   }
   return found;
 }
 
-/** Whether a name can be recognised in a sentence. An id such as `3` cannot, since any count looks the same. */
-const isDistinctive = (name: string): boolean => !/^\d{0,3}$/.test(name);
+/** An address can be given with or without its scheme and port. */
+const isSameThing = (name: string, subject: string): boolean =>
+  name === subject || (subject.includes('.') && mentionsWord(name, subject));

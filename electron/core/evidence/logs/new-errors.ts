@@ -25,7 +25,7 @@ export interface LabTimes {
   readonly startedAt: Millis;
 }
 
-/** Whether a kind of line is a recent error. Dropped connections are none, since health checks cause them all the time. */
+/** Whether a kind of line is a recent error. Dropped connections are none, since health checks cause them. */
 export const isRecentError = ({ isFailure, isHangUp, latestLine }: KindTally, now: Millis): boolean =>
   isFailure && !isHangUp && now - latestLine.at < maxErrorAgeMs;
 

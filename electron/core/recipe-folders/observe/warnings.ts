@@ -269,7 +269,11 @@ function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
         message: `${formatList(reportsWithSentence.map(({ name }) => name))}: ${sentence}.`,
         ...chooseAdvice(adviceFromSentence, adviceFromRepairField, adviceFromLog),
         ...(reportsWithSentence.length === 1 ? { node } : {}),
-        subjects: [...reportsWithSentence.map(({ name }) => name), ...listNamedNodes(sentence ?? '', reports)],
+        subjects: [
+          ...reportsWithSentence.map(({ name }) => name),
+          ...listNamedNodes(sentence ?? '', reports),
+          ...(sentence?.match(/\b\d+(?:\.\d+){3}\b/g) ?? []),
+        ],
       };
     });
   });

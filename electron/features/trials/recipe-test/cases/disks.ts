@@ -1,3 +1,4 @@
+import { listSubjects } from '../../../../../shared/model/warning.ts';
 import { diskFaultsKey, formatDiskFaultTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import type { RecipeInfo } from '../../../../../shared/model/recipe.ts';
 import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
@@ -82,8 +83,7 @@ async function testDiskFault(context: CaseContext, fault: DiskFault): Promise<vo
       client.lastFailureOutput,
     ),
   );
-  const isNamedInWarning = () =>
-    lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
+  const isNamedInWarning = () => lab.view.warnings.some((warning) => listSubjects(warning).includes(node));
   // After a wipe, a product can resynchronise its data by itself, so that no warning appears.
   const hasHealedItself = () =>
     fault.is === 'wipe' && lab.isHeadlineStable && labFixture.describeDegradation(lab) === null;
