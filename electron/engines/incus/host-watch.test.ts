@@ -6,7 +6,7 @@ import { HostWatch } from './host-watch.ts';
 it('reports a host that goes offline and comes back, outlasts a failed poll, and stops without subscribers', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const statuses = ['Online', null, 'Offline', 'Online', 'Offline'];
+  const statuses = [null, 'Online', null, 'Offline', 'Online', 'Offline'];
   const requestJson = async () => {
     const status = statuses.shift();
     if (status === null) throw new LabError('engine/unreachable', 'No host responds.');
@@ -17,7 +17,7 @@ it('reports a host that goes offline and comes back, outlasts a failed poll, and
   const watch = new HostWatch(api, (host) => seen.push(`lost ${host}`), 1000);
 
   const unsubscribe = watch.follow((host, isOnline) => seen.push(`${host} ${isOnline ? 'online' : 'offline'}`));
-  await vi.advanceTimersByTimeAsync(3500);
+  await vi.advanceTimersByTimeAsync(4500);
   unsubscribe();
   await vi.advanceTimersByTimeAsync(5000);
 

@@ -28,8 +28,8 @@ export class HostWatch {
   follow(listener: Listener): () => void {
     this.#listeners.add(listener);
     if (this.#poller === null) {
-      this.#poller = new Poller(() => this.#poll().then(() => this.#pauseMs));
-      this.#poller.schedule(this.#pauseMs);
+      this.#poller = new Poller(() => this.#poll().then(() => this.interval));
+      this.#poller.schedule(this.#onlineHosts === null ? 0 : this.interval);
     }
     return () => {
       this.#listeners.delete(listener);
@@ -37,10 +37,6 @@ export class HostWatch {
       this.#poller?.close();
       this.#poller = null;
     };
-  }
-
-  get #pauseMs(): number {
-    return this.#onlineHosts === null ? 0 : this.interval;
   }
 
   async #poll(): Promise<void> {
