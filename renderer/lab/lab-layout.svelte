@@ -7,22 +7,27 @@
   import { labWords } from './words.ts';
 
   /**
-   * The resizable layout of the lab screen: an optional pane at the left, the canvas, an optional right column, and the
-   * dock (terminals, logs and other tabs) at the bottom.
+   * The resizable layout of the lab screen: an optional pane at the left, the canvas, the right column, and the dock
+   * (terminals, logs and other tabs) at the bottom. The nodes get only the room that is left beside the right column
+   * and above a terminal, so that they stay in place when either appears.
    */
   interface Props {
     /** The leftmost column: a walkthrough or a challenge. */
     pane: Snippet | null;
     /** An optional row above the canvas. */
     topRow: Snippet | null;
-    canvas: Snippet;
+    /** Receives its height above a terminal. Above the flight recorder, it is higher. */
+    canvas: Snippet<[minHeight: number]>;
     /** The panels stacked at the right of the canvas: the incident or a run, and the details of the selection. */
     rightColumn: Snippet | null;
-    dock: Snippet;
+    /** Whether the right column keeps its room while it has no panel. */
+    reservesRightColumn: boolean;
+    /** Receives the height that is reserved for it. */
+    dock: Snippet<[height: number]>;
     /** Whether the dock is only as tall as its content, and so cannot be resized. */
     dockFitsContent: boolean;
   }
-  let { pane, topRow, canvas, rightColumn, dock, dockFitsContent }: Props = $props();
+  let { pane, topRow, canvas, rightColumn, reservesRightColumn, dock, dockFitsContent }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -33,30 +38,34 @@
   const maxColumnWidth = $derived(Math.max(340, windowWidth - 480));
   // `lab.sizes` holds the sizes that the user has dragged. `steps` is the pane, and `side` the right column.
   const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), maxColumnWidth));
-  const rightColumnWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
+  const rightColumnWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 376), maxColumnWidth));
   let layoutHeight = $state(0);
   let topRowHeight = $state(0);
   const dockBorderWidth = 1;
   /** The tab bar and nine rows of a terminal. With more, the smallest window has no room for the cards of nodes. */
   const minDefaultDockHeight = 200;
+  /** About 24 rows. A large window gives the rest to the nodes. */
+  const maxDefaultDockHeight = 440;
   // With a pane open the dock gets more room, because walkthroughs and challenges mostly ask the user to type.
-  const canvasShareOfWindow = $derived(pane === null ? 0.5 : 0.44);
+  const canvasShareOfWindow = $derived(pane === null ? 0.51 : 0.44);
   /** The dock's default height: what is left after the canvas has got its share of the window. */
-  const defaultDockHeight = $derived(
-    Math.max(
-      minDefaultDockHeight,
-      layoutHeight - topRowHeight - dockBorderWidth - Math.ceil(windowHeight * canvasShareOfWindow),
-    ),
-  );
+  const defaultDockHeight = $derived.by(() => {
+    const rest = layoutHeight - topRowHeight - dockBorderWidth - Math.ceil(windowHeight * canvasShareOfWindow);
+    return Math.max(minDefaultDockHeight, pane === null ? Math.min(rest, maxDefaultDockHeight) : rest);
+  });
   const maxDockHeight = $derived(Math.max(120, windowHeight - 320));
   const dockHeight = $derived(Math.min(lab.sizes.dock ?? defaultDockHeight, maxDockHeight));
+  const minCanvasHeight = $derived(layoutHeight - topRowHeight - dockBorderWidth - dockHeight);
   /** The CSS height of the dock's row. When the dock is hidden, only its tab bar remains. */
   const dockRowHeight = $derived.by(() => {
     if (!lab.sizes.dockShown) return '34px';
     return dockFitsContent ? 'auto' : `${dockHeight}px`;
   });
-  /** Whether the right column reaches down to the bottom, beside the dock. */
-  const isRightColumnTall = $derived(lab.isDockMaximised || (!dockFitsContent && pane === null));
+  /**
+   * Whether the right column reaches down to the bottom, beside the dock. Between a pane and the column, a terminal
+   * would be too narrow.
+   */
+  const isRightColumnTall = $derived(rightColumn !== null && (lab.isDockMaximised || dockFitsContent || pane === null));
 </script>
 
 <div class="columns">
@@ -80,7 +89,7 @@
     bind:clientHeight={layoutHeight}
   >
     <div class="above" bind:clientHeight={topRowHeight}>{@render topRow?.()}</div>
-    {#if !lab.isDockMaximised}<div class="canvas">{@render canvas()}</div>{/if}
+    {#if !lab.isDockMaximised}<div class="canvas">{@render canvas(minCanvasHeight)}</div>{/if}
     {#if rightColumn !== null}
       <div class="side" style:width="{rightColumnWidth}px">
         <Splitter
@@ -93,6 +102,8 @@
         />
         <div class="cards">{@render rightColumn()}</div>
       </div>
+    {:else if reservesRightColumn && !lab.isDockMaximised}
+      <div class="side" style:width="{rightColumnWidth}px"><p class="vacant dim t12">{words.emptyColumn}</p></div>
     {/if}
     <div class="edge">
       {#if !dockFitsContent && !lab.isDockMaximised}
@@ -106,7 +117,7 @@
         />
       {/if}
     </div>
-    <div class="dock">{@render dock()}</div>
+    <div class="dock">{@render dock(dockHeight)}</div>
   </div>
 </div>
 
@@ -166,8 +177,16 @@
   .tall .dock {
     grid-column-end: 2;
   }
-  .tall:has(.side) .dock {
+  .tall .dock {
     border-right: 1px solid var(--line);
+  }
+  .vacant {
+    flex: 1;
+    align-self: start;
+    margin: 12px 12px 0 8px;
+    padding: 12px 16px;
+    border: 1px dashed var(--line-2);
+    border-radius: var(--r-8);
   }
   .cards {
     display: flex;
@@ -195,20 +214,20 @@
   .cards > :global([data-region='incident'].open) {
     flex-shrink: 1;
   }
-  /* Where each card would get only a few lines, the cards scroll together. */
+  /* Above a terminal, each card would get only a few lines, so the cards scroll together. */
   @media (max-height: 699px) {
-    .rows:not(.tall) .cards,
-    .cards:has(> :global(.open)) {
+    .cards {
       padding-block: 8px;
+    }
+    .rows:not(.tall) .cards {
       overflow-y: auto;
       scrollbar-width: thin;
     }
-    .rows:not(.tall) .cards > :global(*),
-    .rows .cards:has(> :global(.open)) > :global(*) {
+    .rows:not(.tall) .cards > :global(*) {
       flex: none;
       max-height: 100%;
     }
-    .rows .cards:has(> :global(.open)) > :global(.open) {
+    .rows:not(.tall) .cards > :global(.open) {
       max-height: max(100%, 340px);
     }
   }

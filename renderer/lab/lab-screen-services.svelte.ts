@@ -82,7 +82,7 @@ export class LabScreenServices {
     this.drills = new DrillTasks(shell, lab);
     this.doubleClick = new DoubleClick(lab, this.openShell);
     this.incident = new IncidentState(lab, this.repairs, {
-      isCrowded: () => this.isSidePanelOpen || !this.dock.isCompact || shell.findRun(lab.name) !== null,
+      isCrowded: () => !this.reservesRightColumn || this.isSidePanelOpen || this.#doesDrillTellIncident,
       isInWalkthrough: () => this.walkthrough.view?.end === null,
       getWriting: () => this.writing.status,
     });
@@ -117,6 +117,25 @@ export class LabScreenServices {
       openBreakMenu: this.breaks.open,
       addNode: () => void this.nodeTasks.askToAddMember(),
     });
+  }
+
+  /** Whether a walkthrough or a challenge stands at the left of the canvas. */
+  get hasPane(): boolean {
+    return this.walkthrough.view !== null || this.challenge.view !== null;
+  }
+
+  /**
+   * Whether the right column keeps its room while it is empty. A pane and the Network view leave no width to spare, so
+   * an incident is then a line above the canvas until the user unfolds it.
+   */
+  get reservesRightColumn(): boolean {
+    return !this.hasPane && this.lab.canvasMode === 'cluster';
+  }
+
+  /** Whether the shown drill has caused the incident. An incident outranks every other receipt. */
+  get #doesDrillTellIncident(): boolean {
+    const { run } = this.drills;
+    return run !== null && (this.incident.startedAt ?? Infinity) <= (run.endedAt ?? Infinity);
   }
 
   /** Whether the side panel is open. */

@@ -67,7 +67,7 @@ export class LabState {
   #subscriptionEnd = $state.raw<{ readonly error: WireError | null } | null>(null);
   #selectedNodes = $state.raw<readonly string[]>([]);
   #selectedDatabase = $state.raw<string | null>(null);
-  /** The database that was last selected or chosen above the canvas. It stays drawn when the side panel closes. */
+  /** The database that was last selected. It stays drawn when the side panel closes. */
   #chosenDatabaseId = $state.raw<string | null>(null);
   readonly #drawnDatabase = $derived.by(() => {
     if (this.view === null || this.view.concealed === true) return undefined;
@@ -206,11 +206,6 @@ export class LabState {
   /** The database whose replication the canvas draws. Undefined if the lab has none, or a challenge conceals it. */
   get drawnDatabase(): DatabaseView | undefined {
     return this.#drawnDatabase;
-  }
-  /** Draws a database on the canvas. The side panel follows if it shows a database, but does not open. */
-  drawDatabase(id: string): void {
-    this.#chosenDatabaseId = id;
-    if (this.#selectedDatabase !== null) this.#selectedDatabase = id;
   }
   /** The faulty links and the partition in the displayed view. */
   get faults(): LinkOverview {

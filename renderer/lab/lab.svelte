@@ -87,7 +87,7 @@
   const isResultsRoute = $derived('view' in route);
   /** The run in the right column. A run that the walkthrough started is not shown there. */
   const runId = $derived(shownRunId === null || walkthrough.ownsRun(shownRunId) ? null : shownRunId);
-  const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
+  const { hasPane, reservesRightColumn } = $derived(services);
   const showsRunOrDrill = $derived(runId !== null || drills.drill !== null);
   /** Whether the lab has a view, and no run is changing it. */
   const isLabIdle = $derived(lab.liveView?.runId === null);
@@ -103,7 +103,9 @@
   /** The incident to show. It is hidden while a shown run changes the lab, because that run explains what happens. */
   const incident = $derived(showsRunOrDrill && !isLabIdle ? null : services.incident.incident);
   const hasRightColumn = $derived(
-    showsRunOrDrill || services.isSidePanelOpen || (incident !== null && !services.incident.isFolded),
+    showsRunOrDrill ||
+      services.isSidePanelOpen ||
+      (incident !== null && (reservesRightColumn || !services.incident.isFolded)),
   );
   /**
    * Whether the lab's setup is unfinished or its recipe is unreadable. This is false while the lab is being changed,
@@ -204,8 +206,9 @@
 {/snippet}
 <!-- The three steps that the user's first lab suggests: inspect the cluster, break a node, and repair it. -->
 {#snippet firstSteps()}<FirstSteps steps={services.firstSteps} tasks={nodeTasks} />{/snippet}
-{#snippet canvas()}
+{#snippet canvas(minHeight: number)}
   <Stage
+    {minHeight}
     onAddNode={() => void nodeTasks.addMember()}
     onOpenShell={services.openShell}
     onOpenNodeMenu={(node, at) => menus.openNodeMenu(node, at)}
@@ -213,8 +216,11 @@
     {#if incident !== null && !hasRightColumn}<IncidentLine {incident} />{/if}
   </Stage>
 {/snippet}
-{#snippet recorder()}<Recorder drill={drills.drill} />{/snippet}
-{#snippet dockArea()}<Dock {dock} {recorder} />{/snippet}
+{#snippet dockArea(height: number)}
+  <Dock {dock}>
+    {#snippet recorder()}<Recorder drill={drills.drill} dockHeight={lab.isDockMaximised ? null : height} />{/snippet}
+  </Dock>
+{/snippet}
 {#snippet rightColumn()}
   {#if incident !== null}<IncidentCard {incident} />{/if}
   {#if drills.drill !== null}<DrillPanel drill={drills.drill} drillTasks={drills} {nodeTasks} />
@@ -252,6 +258,7 @@
       topRow={services.firstSteps.isShown && !hasPane ? firstSteps : null}
       {canvas}
       rightColumn={hasRightColumn ? rightColumn : null}
+      {reservesRightColumn}
       dock={dockArea}
       dockFitsContent={dock.isCompact}
     />

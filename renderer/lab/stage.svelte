@@ -11,16 +11,19 @@
 
   /** The main region of the lab screen: the cluster canvas or the Network view, with the notices that overlay it. */
   interface Props {
+    /** The height that is left when a terminal opens, in CSS pixels. */
+    minHeight: number;
     onOpenShell: (node: string) => void;
     onOpenNodeMenu: (node: string, at: { x: number; y: number }) => void;
     onAddNode: () => void;
-    /** Further notices, shown at the upper right. */
+    /** The folded incident, shown at the upper right. */
     children: Snippet;
   }
-  let { onOpenShell, onOpenNodeMenu, onAddNode, children }: Props = $props();
+  let { minHeight, onOpenShell, onOpenNodeMenu, onAddNode, children }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
+  let incidentWidth = $state(0);
 
   /** F6 and the skip link focus the region itself. From there, an arrow key moves the focus to a node or a switch. */
   function onkeydown({ key, target, currentTarget }: KeyboardEvent & { currentTarget: HTMLElement }): void {
@@ -30,8 +33,16 @@
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-<main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
+<main
+  id="main"
+  tabindex="-1"
+  data-region="canvas"
+  aria-label={words.canvas}
+  {onkeydown}
+  style:--incident-width="{incidentWidth}px"
+>
   {#if lab.canvasMode === 'network'}<NetworkView />{:else}<Canvas
+      {minHeight}
       {onOpenShell}
       onMenu={onOpenNodeMenu}
       {onAddNode}
@@ -41,7 +52,7 @@
     <PastLabel />
     <Saving lab={lab.name} />
     <LinksChanging />
-    {@render children()}
+    <div class="incident" bind:clientWidth={incidentWidth}>{@render children()}</div>
   </div>
 </main>
 
@@ -54,13 +65,8 @@
     overflow: hidden;
     outline: none;
   }
-  /* A collapsed incident can stay for a long time, so it must not cover anything. */
-  main:has(.notices:not(.below) :global([data-region='incident'])) {
-    padding-top: 32px;
-    background: var(--sunken);
-  }
-  /* Other notices take the place of the texts above the nodes, so that no node moves. */
-  main:has(.notices :global(:is(p, button))):not(:has(:global([data-region='incident']))) :global(.database-bar) {
+  /* Notices take the place of the texts above the nodes, so that no node moves. */
+  main:has(.notices :global(:is(p, button):not(.incident *))) :global(.database-bar) {
     :global(p) {
       display: none;
     }
@@ -77,6 +83,10 @@
     justify-content: center;
     align-items: start;
     pointer-events: none;
+  }
+  .incident:has(:global(*)) {
+    min-width: 0;
+    margin-left: auto;
   }
   /* The Network view has its own controls at the top. */
   .below {

@@ -49,24 +49,20 @@ test('two faults are one story with one button, and what follows from them is fo
 });
 
 for (const nodes of [3, 50])
-  test(`the canvas has half of the window beside the incident, and above a terminal: ${nodes} nodes`, async ({
-    page,
-  }) => {
+  test(`the incident stays open beside a terminal of 16 rows: ${nodes} nodes`, async ({ page }) => {
     await openView(page, broken(nodes));
     const lab = new LabPage(page);
     await expect(lab.incident).toContainText('What happened');
     expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
     const shell = await lab.openShell('node-2');
     await expect(lab.side).toHaveCount(0);
-    await expect(lab.incident).toHaveText(/^2 faults at once\s*Start node-1\s*$/);
-    expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
+    await expect(lab.incident.getByRole('button', { name: 'Fold the incident' })).toBeVisible();
     expect(await shell.rows.locator('> div').count()).toBeGreaterThanOrEqual(16);
   });
 
-test('a slow double-click opens the shell although the side panel has moved the node', async ({ page }) => {
+test('a slow double-click opens the shell and closes the side panel again', async ({ page }) => {
   await openView(page, labView(healthy));
   const lab = new LabPage(page);
-  expect(await canvasShare(page)).toBeGreaterThan(0.7);
   const box = await nodeOn(page, 'node-3').boundingBox();
   await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) - 8, (box?.y ?? 0) + 8);
   await expect(lab.side).toBeVisible();
@@ -149,6 +145,7 @@ test('a folded card shows the command that it types, and that waits for a shell 
   const server = await openView(page, refusing());
   const lab = new LabPage(page);
   await lab.openShell('node-2');
+  await lab.incident.getByRole('button', { name: 'Fold the incident' }).click();
   await expect(lab.incident.getByRole('code')).toHaveText(command);
   const type = lab.incident.getByRole('button', { name: 'Type the command on node-2' });
   const restart = async () => {

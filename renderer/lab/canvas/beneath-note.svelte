@@ -4,14 +4,14 @@
 
   /** A note on the canvas below the nodes, in the layer of the logical network or the product's objects. */
   interface Props {
-    /** The area in which the note is centred. */
+    /** The area at whose top the note is centred. */
     area: WorldRect;
     children: Snippet;
   }
   let { area, children }: Props = $props();
 </script>
 
-<span class="note" style="left:{(area.left + area.right) / 2}px;top:{(area.top + area.bottom) / 2}px">
+<span class="note" style="left:{(area.left + area.right) / 2}px;top:{area.top + 18}px">
   {@render children()}
 </span>
 

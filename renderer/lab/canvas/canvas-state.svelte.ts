@@ -20,9 +20,9 @@ import { selectDrawnLinks } from './faults/tags.ts';
 import { chooseNodeForm, type NodeForm, type BoxSize } from './form.ts';
 import { shouldDrawEntities } from './layers.ts';
 import { applyCustomPositions, listNodeRects, type CanvasLayout } from './layout.ts';
-import { buildPortPills, hasLogicalNetwork, isBoundWorkloadPort, type PortPillModel } from './logical/logical.ts';
+import { buildPortPills, hasLogicalNetwork, type PortPillModel } from './logical/logical.ts';
 import { getLayoutAreas, occupyLines, type OccupiedAreas } from './occupied.ts';
-import { getCentredRect, type WorldPoint } from './rects.ts';
+import { getCentredRect, type WorldPoint, type WorldRect } from './rects.ts';
 import { routeReplicationArrows, type ReplicationArrow } from './replication/arrows.ts';
 import { listDrawnLinks, type DrawnLink } from './replication/drawn-links.ts';
 import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/partition-picture.ts';
@@ -30,8 +30,9 @@ import { buildNetworkBus, listBusNetworks, selectDrawnTunnels, type NetworkBus }
 import { canvasWords } from './words.ts';
 import { listZoneLatencies, type ZoneLatency } from './zones/latencies.ts';
 
-/** The height of the bar above the nodes, which chooses the database. */
+/** The height of the bar above the nodes, which names the drawn database. */
 export const barHeightPx = 42;
+export const controlsHeightPx = 44;
 
 /** The height of a lower layer that only holds a note. */
 const noteHeights = { min: 42, max: 56 };
@@ -51,7 +52,10 @@ export class CanvasState {
   /** The name of the only node with a tabindex of 0. The arrow keys move the focus from it to the other nodes. */
   focusedNode = $state<string | null>(null);
   hoveredNode = $state<string | null>(null);
+  /** The board keeps the room that it once needed, because a fault can take objects away. */
+  #maxEntityCount = 0;
 
+  readonly #request: LayoutRequest;
   readonly layout: CanvasLayout;
   /** The partition that the layout depicts, or null if the nodes are in their usual positions. */
   readonly partitionPicture: PartitionPicture | null;
@@ -80,6 +84,7 @@ export class CanvasState {
   constructor(
     private readonly lab: LabState,
     private readonly storage: Storage,
+    private readonly getMinHeight: () => number,
   ) {
     this.#customPositions = readStored(storage, lab.name, 'places', positionsSchema) ?? {};
     this.groupKey = $derived(lab.view?.nodes.some(({ zone }) => zone !== undefined) ? 'zone' : 'host');
@@ -89,17 +94,20 @@ export class CanvasState {
     );
     // Strings compare by value, so a new view of the lab with the same nodes does not recompute the layout.
     const requestJson = $derived(JSON.stringify(this.#buildLayoutRequest()));
-    const request = $derived(JSON.parse(requestJson) as LayoutRequest);
-    this.layout = $derived(arrangeNodes(request, this.#usableSize));
+    this.#request = $derived(JSON.parse(requestJson) as LayoutRequest);
+    const { width, height } = $derived(this.#usableSize);
+    this.layout = $derived(arrangeNodes(this.#request, { width, height }));
     const depictsPartition = $derived(this.layout.shape === 'ring' || this.layout.sides.length > 0);
-    this.partitionPicture = $derived(depictsPartition ? (request.partition ?? null) : null);
+    this.partitionPicture = $derived(depictsPartition ? (this.#request.partition ?? null) : null);
     this.positions = $derived(applyCustomPositions(this.layout, this.canMoveNodes ? this.#customPositions : {}));
     this.nodeForm = $derived(chooseNodeForm(this.layout.nodeSize, this.zoom));
     this.faults = $derived(this.#omitDepictedFaults());
 
     // Each of the following avoids those before it.
     this.portPills = $derived(this.#buildPortPills());
-    this.buses = $derived(Array.from({ length: request.busCount ?? 0 }, (_, index) => buildNetworkBus(this, index)));
+    this.buses = $derived(
+      Array.from({ length: this.#request.busCount ?? 0 }, (_, index) => buildNetworkBus(this, index)),
+    );
     const withBuses = $derived.by(() => {
       const ports = this.portPills.map(({ centre, size }) => getCentredRect(centre, size));
       const paths = this.buses.flatMap(({ lines, drops }) => [...lines, ...drops.map(({ points }) => points)]);
@@ -136,18 +144,19 @@ export class CanvasState {
     const request: LayoutRequest = {
       nodes: view.nodes.map(({ name }) => name),
       groups: this.groups,
-      hasGapLabels: this.zoneLatencies.length > 0,
+      hasGapLabels: this.groupKey === 'zone',
       partition: findPartitionPicture(view, faults),
       busCount: layers.management ? listBusNetworks(view.networks).length : 0,
     };
     if (!layers.logical || view.concealed === true) return request;
     if (hasLogicalNetwork(view)) {
-      const { switches, routers, ports } = view.logical;
+      const { switches, routers } = view.logical;
       const isEmpty = switches.length + routers.length === 0;
-      return { ...request, hasPorts: ports.some(isBoundWorkloadPort), lowerLayerHeight: isEmpty ? noteHeights : null };
+      return { ...request, hasPorts: !isEmpty, lowerLayerHeight: isEmpty ? noteHeights : null };
     }
     if (!shouldDrawEntities(view, recipe)) return request;
-    const count = view.entities?.entities.length ?? 0;
+    const count = Math.max(this.#maxEntityCount, view.entities?.entities.length ?? 0);
+    this.#maxEntityCount = count;
     const boardWidth = this.#usableSize.width - 2 * sideMargin;
     return { ...request, lowerLayerHeight: count === 0 ? noteHeights : getBoardHeights(count, boardWidth) };
   }
@@ -198,7 +207,22 @@ export class CanvasState {
   get #usableSize(): BoxSize {
     // Until the canvas has been measured, assume a typical size.
     if (this.screenSize.width === 0) return { width: 1096, height: 430 };
-    return { width: this.screenSize.width, height: this.screenSize.height - barHeightPx };
+    return { width: this.screenSize.width, height: this.screenSize.height - this.#spareHeight - barHeightPx };
+  }
+
+  /** The area for the product's objects or a note. It also uses the room of a terminal, until one opens. */
+  get lowerLayer(): WorldRect | null {
+    const { lowerLayer, bounds } = this.layout;
+    if (lowerLayer !== null) return { ...lowerLayer, bottom: lowerLayer.bottom + this.#spareHeight };
+    const minHeight = this.#request.lowerLayerHeight?.min ?? Infinity;
+    if (this.#spareHeight < minHeight || this.partitionPicture !== null) return null;
+    const top = bounds.bottom + 8;
+    return { left: sideMargin, right: bounds.right - sideMargin, top, bottom: bounds.bottom + this.#spareHeight };
+  }
+
+  /** The height below the layout that a terminal would take. */
+  get #spareHeight(): number {
+    return Math.max(0, this.screenSize.height - Math.max(80, this.getMinHeight() - controlsHeightPx));
   }
 
   /** Whether the user can drag nodes. In a frame or a ring, a node's position has a meaning. */

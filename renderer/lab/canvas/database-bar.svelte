@@ -6,20 +6,19 @@
   import { labWords } from '../words.ts';
   import { listVirtualIpAddresses } from './addresses.ts';
   import { barHeightPx, getCanvas } from './canvas-state.svelte.ts';
-  import { describeReplication } from './replication/caption.ts';
-  import Segments from './segments.svelte';
+  import { describeReplication, describeUsualLinks } from './replication/caption.ts';
   import { canvasWords as words } from './words.ts';
   import { findLatencyGap } from './zones/latencies.ts';
 
-  // The bar above the nodes. It chooses the drawn database, and says how that replicates and where its replicas should
+  // The bar above the nodes. It names the drawn database, and says how that replicates and where its replicas should
   // be. It also lists what has no place in the drawing: addresses on no node, and latencies between distant frames.
   const shell = getShell();
   const lab = getLab();
   const canvas = getCanvas();
 
-  const databases = $derived(lab.view?.databases ?? []);
   const drawn = $derived(lab.drawnDatabase);
   const caption = $derived(drawn === undefined ? '' : describeReplication(drawn, canvas.drawnLinks));
+  const legend = $derived(describeUsualLinks(canvas.replicationArrows.map(({ link }) => link)));
   const advice = $derived(
     lab.view === null || canvas.partitionPicture !== null ? undefined : advisePlacement(lab.view)?.advice,
   );
@@ -35,14 +34,9 @@
 </script>
 
 <div class="database-bar t12" style:height="{barHeightPx}px">
-  {#if drawn !== undefined && databases.length > 1}
-    <Segments name={words.drawnDatabase}>
-      {#each databases as { id, short } (id)}
-        <button aria-pressed={id === drawn.id} onclick={() => lab.drawDatabase(id)}>{short}</button>
-      {/each}
-    </Segments>
-  {:else if drawn !== undefined}<b>{drawn.title}</b>{/if}
+  {#if drawn !== undefined}<b>{drawn.title}</b>{/if}
   <p class="method text sub" class:secondary={advice !== undefined} title={caption}>{caption}</p>
+  {#if legend !== ''}<p class="legend sub" class:secondary={advice !== undefined}>{legend}</p>{/if}
   {#each unassignedAddresses as { name, address, isKnown } (name)}
     <p class="unassigned" class:unknown={!isKnown}>
       <Glyph kind={isKnown ? 'gone' : 'unknown'} size={12} />
@@ -66,7 +60,8 @@
   .database-bar {
     position: absolute;
     z-index: 6;
-    inset: 0 16px auto;
+    inset: 0 calc(16px + var(--incident-width, 0px)) auto 16px;
+    container: database-bar / inline-size;
     display: flex;
     gap: 12px;
     align-items: center;
@@ -75,10 +70,6 @@
   }
   .database-bar > :global(*) {
     pointer-events: auto;
-  }
-  .database-bar button[aria-pressed='true'] {
-    background: var(--accent-soft);
-    color: var(--accent);
   }
   b {
     flex: none;
@@ -92,7 +83,19 @@
     overflow: hidden;
     background: var(--sunken);
   }
-  .secondary {
+  .legend {
+    display: flex;
+    flex: none;
+    gap: 8px;
+    align-items: center;
+    background: var(--sunken);
+  }
+  .legend::before {
+    content: '';
+    width: 20px;
+    border-top: 4px solid var(--accent);
+  }
+  .method.secondary {
     flex: none;
     max-width: 30%;
   }
@@ -128,14 +131,26 @@
     background: var(--sunken);
     color: var(--ink-2);
   }
-  @container canvas (max-width: 860px) {
+  @container database-bar (max-width: 1200px) {
+    .method.secondary {
+      display: none;
+    }
+  }
+  @container database-bar (max-width: 560px) {
+    .method,
     .secondary {
       display: none;
     }
   }
-  @container canvas (max-width: 480px) {
-    .method {
+  @container database-bar (max-width: 380px) {
+    .legend {
       display: none;
+    }
+  }
+  @container database-bar (max-width: 160px) {
+    b,
+    p {
+      display: none !important;
     }
   }
 </style>

@@ -36,7 +36,7 @@
       formatEntityCounts(observed.entities),
     ].join(' · '),
   );
-  const area = $derived(canvas.layout.lowerLayer);
+  const area = $derived(canvas.lowerLayer);
   const chips = $derived(listEntityChips(observed.entities, canvas.positions.size));
   const chipKeys = $derived(chips.map(({ key }) => key));
   /** The one chip that the Tab key stops at. */

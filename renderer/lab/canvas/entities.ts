@@ -26,7 +26,7 @@ export function getBoardHeights(entityCount: number, width: number): { min: numb
   const { rowHeight, minChipWidth, gap, padding, captionAndMargins } = boardSizes;
   const rowCount = Math.ceil(entityCount / Math.max(1, Math.floor((width - padding + gap) / (minChipWidth + gap))));
   const getHeight = (maxRows: number) => Math.min(rowCount, maxRows) * rowHeight + captionAndMargins;
-  return { min: getHeight(2.5), max: getHeight(8) };
+  return { min: getHeight(2), max: getHeight(8) };
 }
 
 /**

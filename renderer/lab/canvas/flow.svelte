@@ -5,7 +5,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
   import { CanvasKeys, unusedKey } from './canvas-keys.ts';
-  import { getCanvas } from './canvas-state.svelte.ts';
+  import { controlsHeightPx, getCanvas } from './canvas-state.svelte.ts';
   import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
   import { gridStep } from './layout.ts';
   import Client from './client/client.svelte';
@@ -105,10 +105,9 @@
     if (element === null) return;
     const observer = new ResizeObserver(([entry]) => {
       if (entry === undefined) return;
-      const controlsHeight = 44;
       canvas.screenSize = {
         width: entry.contentRect.width,
-        height: Math.max(80, entry.contentRect.height - controlsHeight),
+        height: Math.max(80, entry.contentRect.height - controlsHeightPx),
       };
       // When the window's size or the page's zoom changes, fit everything into view again.
       const size = [window.innerWidth, window.innerHeight, window.devicePixelRatio].join(' ');

@@ -2,7 +2,6 @@ import { capitaliseFirstLetter, formatCountWithNoun } from '../../lib/format.ts'
 
 /** The texts of the Cluster view about zones, clients and tunnels. */
 export const canvasWords = {
-  drawnDatabase: 'Database to draw',
   zones: {
     frameName: { zone: (name: string) => `Zone ${name}`, host: (name: string) => `Host ${name}` },
     nodeShare: (count: number, total: number) => `${count} of ${total} nodes`,

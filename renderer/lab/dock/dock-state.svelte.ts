@@ -35,7 +35,7 @@ export class DockState {
   #isBroadcasting = $state(false);
   /** The key of the shell whose search bar is open, or null. */
   searchedShellKey = $state<string | null>(null);
-  /** The stored tabs, plus those for a packet trace and a capture if the lab has them now. */
+  /** The stored tabs, plus Trace in the Network view, and Capture while there is one. */
   readonly tabs: DockTabs;
   readonly sessions = new SvelteMap<string, ShellSession>();
   private readonly client: BackendClient;
@@ -43,14 +43,14 @@ export class DockState {
 
   constructor(
     private readonly app: Shell,
-    private readonly labState: Pick<LabState, 'client' | 'name' | 'recipe' | 'sizes' | 'isDockMaximised'>,
+    private readonly labState: Pick<LabState, 'client' | 'name' | 'canvasMode' | 'sizes' | 'isDockMaximised'>,
     captures: Pick<CaptureState, 'capture'>,
     private readonly storage: Storage,
     readonly options: TerminalOptions,
     private readonly handleKey: (event: KeyboardEvent) => boolean,
   ) {
     const { client, name } = labState;
-    const hasTrace = $derived(labState.recipe?.hasNetwork === true);
+    const hasTrace = $derived(labState.canvasMode === 'network');
     const hasCapture = $derived(captures.capture !== null);
     this.tabs = $derived(applyOptionalTabs(this.#storedTabs, { trace: hasTrace, capture: hasCapture }));
     this.client = client;

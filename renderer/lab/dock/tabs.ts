@@ -21,7 +21,7 @@ export interface DockTabs {
 }
 
 const permanentTabs = ['recorder', 'logs', 'history'] as const;
-/** The tabs that are not always present: `trace` needs a logical network, and `capture` a packet capture. */
+/** The tabs that are not always present: `trace` needs the Network view, and `capture` a packet capture. */
 const optionalTabs = ['trace', 'capture'] as const;
 type OptionalTab = (typeof optionalTabs)[number];
 

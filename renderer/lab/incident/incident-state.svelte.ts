@@ -20,7 +20,7 @@ const words = labWords.incident;
 
 /** What else on the lab screen the card depends on. All functions are reactive. */
 interface IncidentSurroundings {
-  /** Whether a terminal, a run or the side panel needs the space. */
+  /** Whether a pane, the Network view, a drill or the side panel needs the space. */
   isCrowded(): boolean;
   isInWalkthrough(): boolean;
   /** Null if Keep writing was never on. */

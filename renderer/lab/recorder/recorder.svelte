@@ -1,6 +1,7 @@
 <script lang="ts">
   import ZoomIn from '@lucide/svelte/icons/zoom-in';
   import ZoomOut from '@lucide/svelte/icons/zoom-out';
+  import { innerHeight } from 'svelte/reactivity/window';
   import type { DrillView } from '../../../shared/model/drill.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
@@ -23,8 +24,10 @@
   interface Props {
     /** The drill that is shown, if any. Its canary's writes get a lane below the databases. */
     drill?: DrillView | null;
+    /** The height that the dock may take, or null if it is maximised. */
+    dockHeight: number | null;
   }
-  let { drill = null }: Props = $props();
+  let { drill = null, dockHeight }: Props = $props();
 
   const { client } = getShell();
   const lab = getLab();
@@ -32,7 +35,7 @@
   const words = labWords.recorder;
   const pastWords = labWords.past;
 
-  const lanes = $derived.by(() => {
+  const allLanes = $derived.by(() => {
     if (lab.liveView === null) return [];
     const isSavingSnapshot = lab.liveView.saving !== undefined;
     return buildRecorderLanes(lab.events, listLaneSubjects(lab.liveView, lab.events), isSavingSnapshot);
@@ -63,6 +66,15 @@
     const spans = keepWriting.status?.spans ?? [];
     if (!keepWriting.isOn && !spans.some(({ to }) => to >= timeWindow.from)) return [];
     return buildWriteLanes(spans, lab.events, timeWindow);
+  });
+  /** In a short window, or if not all lanes fit, only the drawn database keeps its lane besides the writes. */
+  const lanes = $derived.by(() => {
+    if (dockHeight === null || lab.drawnDatabase === undefined) return allLanes;
+    const [laneHeight, barsHeight, minWindowHeight] = [22, 68, 760];
+    const laneCount = allLanes.length + writeLanes.length + (drill === null ? 0 : 2);
+    const hasRoom =
+      (innerHeight.current ?? 900) >= minWindowHeight && barsHeight + laneCount * laneHeight <= dockHeight;
+    return hasRoom ? allLanes : allLanes.filter(({ id }) => id === lab.drawnDatabase?.id);
   });
   /** The events within a few pixels of the cursor. */
   const eventsAtCursor = $derived(

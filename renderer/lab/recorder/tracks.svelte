@@ -104,12 +104,8 @@
   <div class="axis">
     {#each axisTimes as at, index (at)}<span style="left:{timeWindow.toPercent(at)}">{timeLabels[index]}</span>{/each}
   </div>
-  <!-- Every mark in the window gets a line. Only those that fit without overlapping (`visibleMarks`) get a label. -->
-  {#each marks as mark, index (index)}
-    {#if isVisible(mark.at)}<i class="line" class:danger={mark.isDanger} style="left:{timeWindow.toPercent(mark.at)}"
-      ></i>{/if}
-  {/each}
   {#each timeWindow.visibleMarks as mark (`${String(mark.at)} ${mark.label}`)}
+    <i class="line" class:danger={mark.isDanger} style="left:{timeWindow.toPercent(mark.at)}"></i>
     <span class="flag" class:danger={mark.isDanger} style="left:{timeWindow.getMarkCentrePx(mark)}px">
       {#if mark.faultNumber !== undefined}<FaultNumber number={mark.faultNumber} />{/if}{mark.label}
     </span>
@@ -184,12 +180,12 @@
   }
   .line {
     position: absolute;
-    top: 26px;
-    bottom: 8px;
-    width: 0;
-    border-left: 1px dashed var(--edge);
+    top: 24px;
+    height: 5px;
+    border-left: 1px solid var(--ink);
   }
   .line.danger {
+    height: calc(100% - 32px);
     border-left: 1.5px solid var(--danger);
   }
   .track {

@@ -3,20 +3,21 @@
   import Glyph from '../../parts/glyph.svelte';
   import Meter from '../../parts/meter.svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
 
   /**
    * One database in the strip above the canvas: its name, a short status, and either a meter of its votes or a glyph. A
-   * click selects the database.
+   * click selects the database, and draws it on the canvas.
    * The cell supplies two texts. `statusText` is e.g. `3 of 3 voting · can lose 1`. `leaderText` is e.g.
    * `node-1 leads · term 3` or `no leader`, and is empty if the database's state is unknown or it is leaderless by
    * design.
    */
   interface Props {
     cell: StripCell;
+    /** Whether it only has room for the short name, and for the first part of its text. */
+    isNarrow: boolean;
   }
-  let { cell }: Props = $props();
+  let { cell, isNarrow }: Props = $props();
 
   const lab = getLab();
   const words = labWords.strip;
@@ -61,6 +62,7 @@
   const [visibleText, hiddenText] = $derived(
     showsLeader ? [leaderTextOrReason, cell.statusText] : [cell.statusText, leaderTextOrReason],
   );
+  const shownLength = $derived(isNarrow ? visibleText.search(/ · |$/) : visibleText.length);
 </script>
 
 <button
@@ -83,8 +85,11 @@
     <span class="copies"><Glyph kind={glyphKind} size={28} /></span>
   {/if}
   <span class="words">
-    <b>{cell.title}</b>
-    <span class="said"><Unbroken text={visibleText} /></span>
+    <b class="cut" aria-hidden={isNarrow}>{isNarrow ? cell.short : cell.title}</b>
+    {#if isNarrow}<span class="unseen">{cell.title}</span>{/if}
+    <span class="said cut">{visibleText.slice(0, shownLength)}</span><span class="unseen">
+      {visibleText.slice(shownLength)}
+    </span>
     <span class="unseen">{hiddenText}</span>
   </span>
 </button>
@@ -100,6 +105,7 @@
     min-width: 0;
     padding: 4px 16px;
     border: 0;
+    border-right: 1px solid var(--line);
     background: none;
     text-align: left;
     cursor: pointer;
@@ -110,19 +116,22 @@
   .cell:focus-visible {
     outline-offset: -2px;
   }
-  .drawn {
-    box-shadow: inset 0 -2px 0 var(--accent);
+  .drawn,
+  .cell[aria-pressed='true'] {
+    background: color-mix(in srgb, var(--accent-soft) 50%, transparent);
+    box-shadow: inset 0 -3px 0 var(--accent);
+  }
+  .drawn b {
+    color: var(--accent);
   }
   .cell[aria-pressed='true'] {
-    background: var(--hover);
-    box-shadow: inset 0 -3px 0 var(--accent);
+    background: var(--accent-soft);
   }
   .words {
     display: grid;
     min-width: 0;
     font-size: 12px;
     line-height: 18px;
-    overflow-wrap: anywhere;
   }
   .said {
     color: var(--ink-2);
@@ -130,13 +139,10 @@
   .danger .copies :global(.glyph) {
     color: var(--danger);
   }
-  @media (max-width: 1200px) {
+  @media (max-width: 1366px) {
     .cell {
-      padding: 2px 8px;
+      padding: 2px 10px;
       column-gap: 8px;
-    }
-    .words {
-      line-height: 15px;
     }
   }
 </style>

@@ -58,6 +58,10 @@
   });
   const hiddenCells = $derived((verdict?.databaseCells ?? []).filter((cell) => !shownCells.includes(cell)));
   const hiddenProblemCount = $derived(hiddenCells.filter((cell) => cell.severityColour !== 'none').length);
+  let cellsWidth = $state(Infinity);
+  /** The width for a cell's full texts. A database without votes also says who promotes its replicas. */
+  const getFullWidth = ({ quorum }: StripCell): number => (quorum.votes ? 210 + 15 * quorum.voters : 370);
+  const isNarrow = $derived(cellsWidth < shownCells.reduce((sum, cell) => sum + getFullWidth(cell), 0));
   // Past views are not announced.
   const announcedVerdict = $derived(isPast ? null : verdict);
 </script>
@@ -72,8 +76,8 @@
     : labWords.strip.accessibleNameAt(lab.pastViews.shownTime)}
 >
   <Verdict {verdict} />
-  <div class="cells">
-    {#each shownCells as cell (cell.id)}<Cell {cell} />{/each}
+  <div class="cells" bind:clientWidth={cellsWidth}>
+    {#each shownCells as cell (cell.id)}<Cell {cell} {isNarrow} />{/each}
     {#if hiddenCells.length > 0}<p class="more">
         {labWords.strip.moreDatabases(hiddenCells.length, hiddenProblemCount)}
       </p>{/if}
@@ -92,7 +96,7 @@
   .strip {
     position: relative;
     display: flex;
-    min-height: 68px;
+    flex: none;
     background: var(--surface);
     border-bottom: 1px solid var(--line);
   }
@@ -100,7 +104,6 @@
     display: flex;
     flex: 1;
     min-width: 0;
-    padding-left: 8px;
     border-left: 1px solid var(--line);
   }
   /* Green must not promise anything while the page gets no updates. */
@@ -118,10 +121,5 @@
     align-self: center;
     padding: 8px 16px;
     color: var(--ink-2);
-  }
-  @media (max-width: 1200px) {
-    .cells {
-      padding-left: 0;
-    }
   }
 </style>

@@ -55,12 +55,14 @@
   // In a past view, a narrow strip has no room for both the time and the count of members, so it keeps the time.
   const hidesDetailWhenNarrow = $derived(pastTime !== null && showsMemberCount);
   const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.atTime(pastTime));
+  /** A second line of the headline takes one from the detail, because a higher strip would move the nodes. */
+  let titleHeight = $state(0);
 </script>
 
 <div data-verdict class="verdict {severity}" class:roomy={isRoomy} class:long={title.length > (isRoomy ? 40 : 30)}>
   <span class="mark {mark}"><Mark kind={mark} size={severity === 'none' ? 20 : 28} /></span>
   <div class="grow">
-    <h1>
+    <h1 bind:clientHeight={titleHeight}>
       <Unbroken text={title.slice(0, title.length - zoneLimit.length)} /><span class="limit">
         <Unbroken text={zoneLimit} />
       </span>
@@ -68,7 +70,7 @@
     <!--
       The line reads "TIME: DETAIL" in the past, and only "DETAIL" in the present. A narrow strip hides `wide-only`.
     -->
-    <p class="sub t12">
+    <p class="detail sub t12" style:--lines={titleHeight > 28 ? 1 : 2}>
       {timePrefix}{#if hidesDetailWhenNarrow}<span class="wide-only">: {detail}{databasesNote}</span>
       {:else if timePrefix !== ''}: <Unbroken text={detail} />
       {:else}<Unbroken text={detail} /><span class="wide-only">{databasesNote}</span>{/if}
@@ -86,7 +88,8 @@
     align-items: center;
     flex: none;
     width: 400px;
-    padding: 7px 16px;
+    min-height: 67px;
+    padding: 0 16px;
   }
   .roomy {
     width: 480px;
@@ -122,8 +125,16 @@
     background: var(--hover);
   }
   h1,
-  p {
+  .detail {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: var(--lines, 2);
+    line-clamp: var(--lines, 2);
+    overflow: hidden;
     overflow-wrap: anywhere;
+  }
+  .verdict:has(.test) {
+    min-height: 83px;
   }
   .test {
     display: flex;
@@ -138,7 +149,7 @@
     }
     .verdict {
       width: 280px;
-      padding: 4px 12px;
+      padding: 0 12px;
       gap: 8px;
     }
     .roomy {

@@ -176,6 +176,7 @@ export const sideWords = {
     hideSide: 'Hide the side panel',
     dockHeight: 'Height of the dock',
     sideWidth: 'Width of the side panel',
+    emptyColumn: 'Select a node or a database to see its details here.',
     actionsFor: (node: string) => `Actions for ${node}`,
     more: (name: string) => `More about ${name}`,
     addNode: 'Add node',

@@ -14,6 +14,7 @@ const wrong: readonly (readonly [fault: string, page: string])[] = [
   ['is cut off by', `<p style="${narrow}; overflow: hidden">${text}</p>`],
   ['has an ellipsis, but no tooltip', `<p style="${narrow}; overflow: hidden; text-overflow: ellipsis">${text}</p>`],
   ['wraps within node-2', '<p style="width: 7ch; font: 10px monospace">a node-2</p>'],
+  ['wraps within Corosync', '<p style="width: 7ch; font: 10px monospace; overflow-wrap: anywhere">Corosync</p>'],
   ['are printed over each other', `<p style="margin: 0">${text}</p><p style="margin: -14px 0">${text}</p>`],
   ['a terminal has only 1 rows', `<div class="pane left"><div class="xterm-rows"><div>${text}</div></div></div>`],
   ['the canvas has only', '<div class="canvas"><main data-region="canvas" style="height: 100px"></main></div>'],

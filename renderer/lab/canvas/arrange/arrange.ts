@@ -6,8 +6,9 @@ import { arrangeInRows } from './rows.ts';
 
 /**
  * Arranges the nodes by side, zone and name, so that they fill the screen with as much detail as it allows. If space is
- * short, it gives up, in this order: the cards, the lower layer, the nodes' names, the frames of zones, and the picture
- * of a partition. Only then is the layout larger than the screen.
+ * short, it gives up, in this order: the large cards, the lower layer, the small cards, the nodes' names, the frames of
+ * zones, and the picture of a partition. Only then is the layout larger than the screen. Tiles get the lower layer back
+ * if it fits.
  */
 export function arrangeNodes(request: LayoutRequest, screen: BoxSize): CanvasLayout {
   const { partition = null, groups = [] } = request;
@@ -20,7 +21,7 @@ export function arrangeNodes(request: LayoutRequest, screen: BoxSize): CanvasLay
 
 function findFittingRows(request: LayoutRequest, screen: BoxSize): CanvasLayout | null {
   const forms = listAllowedForms(request.nodes.length);
-  // A single row of zones would have to wrap as soon as the incident card takes some of the width.
+  // Two rows leave each zone more width for its forecast.
   const hasZones = (request.groups?.length ?? 0) > 0;
   const isPreferred = ({ form, rowCount }: Arrangement) => hasZones && isCardForm(form) && rowCount === 2;
   const findLayout = (variant: LayoutRequest, allowedForms: readonly NodeForm[]) => {
@@ -32,8 +33,17 @@ function findFittingRows(request: LayoutRequest, screen: BoxSize): CanvasLayout 
     return null;
   };
   if (request.partition) return findLayout({ ...request, lowerLayerHeight: null, hasPorts: false }, forms);
-  const formsWithNames = forms.filter((form) => form !== 'cell');
-  return findLayout(request, formsWithNames) ?? findLayout({ ...request, lowerLayerHeight: null }, forms);
+  const withoutLowerLayer = { ...request, lowerLayerHeight: null };
+  const cardForms = forms.filter(isCardForm);
+  return (
+    findLayout(request, cardForms) ??
+    findLayout(withoutLowerLayer, cardForms) ??
+    findLayout(
+      request,
+      forms.filter((form) => form === 'tile'),
+    ) ??
+    findLayout(withoutLowerLayer, forms)
+  );
 }
 
 /** Up to this number of nodes, tiles with an arrow each say more than a grid of cards with a counted arrow. */

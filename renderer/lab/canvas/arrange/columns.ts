@@ -55,15 +55,16 @@ export function planColumns(request: LayoutRequest, arrangement: Arrangement, sc
   const { form, rowCount } = arrangement;
   const sections = listSections(request, rowCount);
   const columnCount = sections.flatMap(({ blocks }) => blocks).reduce((sum, block) => sum + block.columnCount, 0);
-  const blockGap = request.hasGapLabels === true ? spacing.labelledGap : spacing.gap;
-  for (let nodeWidth = sizeByForm[form].width; nodeWidth >= minWidthByForm[form]; nodeWidth -= 8) {
-    const narrowest = placeSections(sections, arrangement, { nodeWidth, blockGap, extraPerColumn: 0 });
-    const spareWidth = screenWidth - sideMargin - (narrowest.sides.at(-1)?.right ?? 0);
-    if (spareWidth < 0) continue;
-    const extraPerColumn = spareWidth / columnCount;
-    const columns = placeSections(sections, arrangement, { nodeWidth, blockGap, extraPerColumn });
-    return request.partition?.kind === 'sides' ? columns : { ...columns, sides: [] };
-  }
+  const blockGaps = request.hasGapLabels === true ? [spacing.labelledGap, spacing.gap] : [spacing.gap];
+  for (const blockGap of blockGaps)
+    for (let nodeWidth = sizeByForm[form].width; nodeWidth >= minWidthByForm[form]; nodeWidth -= 8) {
+      const narrowest = placeSections(sections, arrangement, { nodeWidth, blockGap, extraPerColumn: 0 });
+      const spareWidth = screenWidth - sideMargin - (narrowest.sides.at(-1)?.right ?? 0);
+      if (spareWidth < 0) continue;
+      const extraPerColumn = spareWidth / columnCount;
+      const columns = placeSections(sections, arrangement, { nodeWidth, blockGap, extraPerColumn });
+      return request.partition?.kind === 'sides' ? columns : { ...columns, sides: [] };
+    }
   return null;
 }
 

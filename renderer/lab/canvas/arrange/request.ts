@@ -7,7 +7,7 @@ export interface LayoutRequest {
   readonly nodes: readonly string[];
   /** The zones or hosts, each of which gets a frame. */
   readonly groups?: readonly NodeGroup[];
-  /** Whether the gaps between the frames must be wide enough for a latency. */
+  /** Whether the gaps between the frames should be wide enough for a latency, if there is room. */
   readonly hasGapLabels?: boolean;
   readonly partition?: PartitionPicture | null;
   /** Whether workload ports are attached to the cards. */

@@ -28,8 +28,8 @@
   <PortPill {name} {detail} {centre} maxWidth={size.width} {isDown} {isStale} />
 {/each}
 <!-- Do not report a missing switch during a run, because a deploy may still create one. -->
-{#if canvas.layout.lowerLayer !== null && canvas.positions.size > 0 && (hasNoActiveRun || isStale)}
-  <BeneathNote area={canvas.layout.lowerLayer}>
+{#if canvas.lowerLayer !== null && canvas.positions.size > 0 && (hasNoActiveRun || isStale)}
+  <BeneathNote area={canvas.lowerLayer}>
     {#if northbound?.observedAt === null}
       {words.noResponseYet(logicalWords.northboundName)}
     {:else if isStale}

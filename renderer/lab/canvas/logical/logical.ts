@@ -32,7 +32,7 @@ export interface PortPillModel {
 }
 
 /** Whether a port belongs to a workload on some node. In OVN, such a port has an empty type. */
-export const isBoundWorkloadPort = ({ node, type }: LogicalPortView): boolean => node !== null && type === '';
+const isBoundWorkloadPort = ({ node, type }: LogicalPortView): boolean => node !== null && type === '';
 
 const pillHeight = 22;
 /** The width at each end of a card's edge that is left for the lines of networks. */

@@ -7,7 +7,7 @@
   import { isArrowSelected, selectArrow } from './select-arrow.ts';
 
   // The labels of the replication arrows in the Cluster view, e.g. the mode and the lag. Each is a button that selects
-  // its link. A link without room for a label is still listed in the side panel.
+  // its link. A link without a label is still listed in the side panel.
   const lab = getLab();
   const canvas = getCanvas();
   const arrows = $derived(
@@ -33,8 +33,8 @@
           selectArrow(lab, arrow);
         }}
       >
-        <b class="cut">{label.title}</b>
-        <span class="cut">{label.detail}</span>
+        <b>{label.title}</b>
+        <span>{label.detail}</span>
       </button>
     {/each}
   </div>
@@ -44,7 +44,8 @@
   .link {
     position: absolute;
     display: grid;
-    grid-template-columns: minmax(0, 1fr);
+    /* The label's width is only an estimate. */
+    min-width: max-content;
     align-content: center;
     padding: 0 3px;
     border: 0;

@@ -48,7 +48,8 @@ export function routeReplicationArrows(
   const obstacles = [...occupied.nodes, ...occupied.texts, ...withLines.lines, ...listFrameBorders(layout)];
   return routes.map(({ link, block, points, endsAtCut, segments }) => {
     const isTooCrowded = layout.baseForm === 'cell' && block === null;
-    const label = isTooCrowded ? null : placeArrowLabel(link, segments, obstacles, layout.bounds);
+    const label =
+      isTooCrowded || link.isUsual === true ? null : placeArrowLabel(link, segments, obstacles, layout.bounds);
     if (label !== null) obstacles.push(label);
     const middle = segments.map(([a, b]) => moveTowards(a, b, getPathLength([a, b]) / 2))[0];
     const cross = hasStopped(link) ? ((endsAtCut ? points.at(-1) : middle) ?? null) : null;

@@ -36,6 +36,7 @@ function countLinks(first: DrawnLink, links: readonly DrawnLink[], { group }: No
     state: links.some(({ state }) => state === 'up') ? 'up' : stateUnlessUp,
     synchronous: confirmingCount > 0,
     isDegraded: stoppedCount > 0,
+    isUsual: false,
     labelTitle,
     shortTitle: labelTitle,
     detail,

@@ -12,6 +12,8 @@ const words = labWords.replication;
 export interface DrawnLink extends Omit<ReplicationLink, 'streams'> {
   /** Replaces `labelTitle` where that does not fit. */
   readonly shortTitle?: string;
+  /** Whether it leads to a voter without a known lag. The bar above the nodes describes such links once. */
+  readonly isUsual?: boolean;
 }
 
 /** Whether a link is known to carry no changes. */
@@ -41,6 +43,7 @@ export function listDrawnLinks(view: LabView, database: DatabaseView): readonly 
         state,
         synchronous: votes && state === 'up',
         isDegraded: false,
+        isUsual: votes && state === 'up' && [words.noLag, ''].includes(detail),
         labelTitle,
         shortTitle: { up: short, down: words.linkDown, unknown: labelTitle }[state],
         detail,

@@ -26,12 +26,14 @@ export function listZoneLatencies(zones: readonly NodeGroup[], faults: readonly 
 }
 
 const maxCharsInGap = '1000 ms'.length;
+const minGapWidth = 56;
 
-/** Returns the place for a latency between the headers of its zones. Null if they are apart, or the text is long. */
+/** Returns the place for a latency between the headers of its zones. Null if they are apart, or it does not fit. */
 export function findLatencyGap({ from, to, links }: ZoneLatency, { blocks, sides }: CanvasLayout): WorldRect | null {
   const index = blocks.findIndex(({ group }) => group === from);
   const [left, right] = [blocks[index], blocks[index + 1]];
   if (left === undefined || right?.group !== to || sides.length > 0 || links[0].short.length > maxCharsInGap)
     return null;
+  if (right.left - left.right < minGapWidth) return null;
   return { left: left.right, right: right.left, top: left.top, bottom: left.top + 42 };
 }

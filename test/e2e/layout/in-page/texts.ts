@@ -17,10 +17,13 @@ import { perLook } from './per-look.ts';
 interface Line {
   readonly element: Element;
   readonly box: Box;
-  /** The word, if it is a node or an option that is wrapped after its hyphen. */
+  /** The word, if it is wrapped between two letters, or is a node or an option that is wrapped after its hyphen. */
   readonly torn: string | null;
   readonly around: readonly Element[];
 }
+
+/** Longer runs of letters, such as tokens, are no words. */
+const unbreakable = /^(node-\d+\W*|--?[a-z]+|[A-Za-z]{2,16}[.,:]?)$/;
 
 /** Nothing is scrolled while texts are checked. */
 const outlineOf = perLook((element): Box => {
@@ -52,7 +55,7 @@ function linesIn(scope: Element): Line[] {
       range.setStart(walker.currentNode, index);
       range.setEnd(walker.currentNode, index + word.length);
       const boxes = [...range.getClientRects()];
-      const isTorn = /^(node-\d+\W*|--?[a-z]+)$/.test(word) && boxes.some(({ top }) => top !== boxes[0]?.top);
+      const isTorn = unbreakable.test(word) && boxes.some(({ top }) => top !== boxes[0]?.top);
       for (const box of boxes) lines.push({ element, box: inked(box), around, torn: isTorn ? word : null });
     }
   }
