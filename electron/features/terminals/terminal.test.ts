@@ -1,6 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
+import { buildKeystrokes } from '../../../shared/walkthrough/terminal-keys.ts';
 import { HeadlessScreen } from './screen.ts';
+import { markEnd, markStart } from './shell-hooks.ts';
 import { Terminal } from './terminal.ts';
 
 const size = { cols: 80, rows: 24 };
@@ -12,9 +14,10 @@ function terminal() {
   onTestFinished(() => made.close(null));
   let print: (bytes: Uint8Array) => void = () => undefined;
   const held: boolean[] = [];
+  const typed: string[] = [];
   made.connectShell(
     {
-      write: () => undefined,
+      write: (keys) => void typed.push(Buffer.from(keys).toString()),
       endInput: () => undefined,
       onData: (listener) => (print = listener),
       onStderr: () => undefined,
@@ -26,7 +29,7 @@ function terminal() {
     },
     () => undefined,
   );
-  return { terminal: made, print: (text: string) => print(Buffer.from(text)), held };
+  return { terminal: made, print: (text: string) => print(Buffer.from(text)), held, typed };
 }
 
 /** A page attached to it, which draws what it gets. */
@@ -54,6 +57,17 @@ function page(of: Terminal, options: { readonly acks: boolean } = { acks: true }
 }
 const drawn = (screen: HeadlessScreen) =>
   new Promise<string>((resolve) => screen.serialise((bytes) => resolve(Buffer.from(bytes).toString())));
+
+it("a walkthrough's command, and the keys after it, wait for the first prompt", () => {
+  const { terminal: shell, print, typed } = terminal();
+  const { source } = page(shell);
+  const command = buildKeystrokes('cat <<END\nEND', false);
+  for (const keys of ['x', command, '\r']) source.write(Buffer.from(keys));
+  print('Welcome\r\n');
+  expect(typed).toEqual(['x']);
+  print(`${markStart}prompt;0;0;${markEnd}root@node-1:~# `);
+  expect(typed).toEqual(['x', command, '\r']);
+});
 
 it.each([
   ['short lines', (line: number) => `${String(line)}\r\n`],

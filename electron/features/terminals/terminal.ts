@@ -5,6 +5,7 @@ import type { TerminalSink, TerminalSource } from '../../lib/rpc/handlers.ts';
 import { OutputBacklog } from './backlog.ts';
 import { TerminalFeed } from './feed.ts';
 import { OutputThrottle } from './output-throttle.ts';
+import { PromptGate } from './prompt-gate.ts';
 import { HeadlessScreen, type ScreenSize } from './screen.ts';
 import type { OnCommand } from './shell-commands.ts';
 import { TerminalTypist } from './typist.ts';
@@ -79,6 +80,7 @@ export class Terminal {
   #title: string;
   #state: TerminalInfo['state'] = 'waiting';
   #shell: AttachedProcess | null = null;
+  #promptGate: PromptGate | null = null;
   #hasHadShell = false;
   #isPaused = false;
   #isFlushing = false;
@@ -89,7 +91,14 @@ export class Terminal {
     this.lab = options.lab;
     this.node = options.node;
     const { onCommand = () => null, onIdle = () => undefined } = options;
-    this.typist = new TerminalTypist((keys) => this.#sendKeys(keys), onCommand, onIdle);
+    this.typist = new TerminalTypist(
+      (keys) => this.#sendKeys(keys),
+      onCommand,
+      () => {
+        this.#promptGate?.open();
+        onIdle();
+      },
+    );
     this.#title = options.node;
     this.#size = options.size;
     this.#screen = new HeadlessScreen(options.size);
@@ -135,6 +144,9 @@ export class Terminal {
    */
   connectShell(shell: AttachedProcess, onEnd: (exitCode: number | null) => void): void {
     this.#shell = shell;
+    this.#promptGate = new PromptGate((keys) => {
+      if (this.#shell === shell) this.#sendKeys(keys);
+    });
     this.#hasHadShell = true;
     this.#isPaused = false;
     this.#state = 'open';
@@ -175,7 +187,7 @@ export class Terminal {
       this.#flush();
     });
     return {
-      write: (bytes) => this.#sendKeys(bytes),
+      write: (bytes) => this.#promptGate?.send(bytes),
       ack: (byteCount) => {
         feed.ack(byteCount);
         this.#flush();
