@@ -247,3 +247,13 @@ test('reports a server that stops, hangs or returns while its node runs', () => 
   expect(third({ answers: false, kind: 'unknown', asking: true })).toEqual([]);
   expect(third({ answers: false, kind: 'unknown' })).toMatchObject(event('responding', 'silent'));
 });
+
+test('the only server stops leading when its node dies, but not when it is merely silent', () => {
+  const changes = new ViewChanges();
+  const listActions = (condition: 'up' | 'silent' | 'gone') =>
+    changesIn(changes, { databases: [cluster([condition])] }).map(({ action }) => action);
+  expect(listActions('up')).toEqual(['leader']);
+  expect(listActions('silent')).not.toContain('no-leader');
+  expect(listActions('gone')).toContain('no-leader');
+  expect(listActions('up')).toContain('leader');
+});

@@ -79,10 +79,12 @@ export class ViewChanges {
         attributes: { database: id, ...termAttribute, ...attributes },
       });
       const isQuorumKnown = quorum.state !== 'unknown';
+      // No server reports anything once all are down, but none of them leads either.
+      const isLeaderKnown = isQuorumKnown || areAllServersDown(database);
       const isLeaderless = database.traits.leaderless === true;
       return [
-        ...(isQuorumKnown && isLeaderless ? this.#diffQuorum(id, quorum, createEvent) : []),
-        ...(isQuorumKnown && !isLeaderless ? this.#diffLeader(id, quorum, createEvent) : []),
+        ...(isLeaderKnown && isLeaderless ? this.#diffQuorum(id, quorum, createEvent) : []),
+        ...(isLeaderKnown && !isLeaderless ? this.#diffLeader(id, quorum, createEvent) : []),
         ...this.#diffTerm(id, quorum, createEvent),
         ...this.#diffRoles(database, createEvent),
         ...this.#diffServerStates(database, createEvent),
@@ -291,3 +293,6 @@ function createEntityEvent(action: string, key: string, attributes: Record<strin
 function formatHolders(entity: EntityView): string {
   return listEntityHolders(entity).join(', ');
 }
+
+const areAllServersDown = ({ replicas }: DatabaseView): boolean =>
+  replicas.length > 0 && replicas.every(({ kind }) => ['gone', 'stopped', 'none'].includes(kind));
