@@ -5,8 +5,9 @@ import { layOutPlot, type ApplicationLane, type ExperimentPlot, type PlotLane } 
 import { buildClientTable, buildFaultTable, listExperimentFindings, formatExperimentDuration } from './report-text.ts';
 
 const plotWidthPx = 960;
+import { writeSymbols } from './write-symbols.ts';
 
-/** Lost writes are crosses and unknown ones rings, so that the plot can be read without its colours. */
+/** Lost writes are squares and unknown ones rings, so that the plot can be read without its colours. */
 const style = `
 :root { color-scheme: light dark; --text: #1c2024; --quiet: #60646c; --line: #d9dbe0; --page: #fff;
   --good: #18794e; --bad: #cd2b31; --warn: #a35200; --stale: #6550b9; --action: #0b68cb; }
@@ -25,7 +26,7 @@ svg { width: 100%; height: auto; font-size: 11px; } text { fill: var(--quiet); }
 text.name { fill: var(--text); } text.lane { fill: var(--text); font-weight: 600; } line { stroke: var(--line); }
 rect.fault { fill: var(--warn); opacity: 0.07; } rect.action { fill: var(--action); opacity: 0.09; }
 svg .acknowledged { fill: var(--good); } svg .refused { fill: var(--quiet); opacity: 0.5; }
-svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { stroke: var(--bad); stroke-width: 1.4; }
+svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { fill: var(--bad); }
 svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }
 svg .stdout { fill: var(--action); } svg .stderr { fill: var(--bad); } svg .silence { fill: var(--quiet); opacity: 0.16; }
 .timeline td, .timeline th { text-align: left; vertical-align: top; } .timeline td { white-space: pre-wrap; }
@@ -175,9 +176,9 @@ function renderLane(
 const renderBox = (kind: string, x: number, y: number, width: number, height: number) =>
   `<rect class="${kind}" x="${x}" y="${y}" width="${width}" height="${height}"/>`;
 
-/** Draws one write: a cross if it was lost, and otherwise a circle, which CSS styles by the result. */
+/** Draws one write: a square if it was lost, and otherwise a circle, which CSS styles by the result. */
 function renderDot(result: string, x: number, y: number): string {
-  if (result === 'lost') return `<path class="lost" d="M${x} ${y}m-2.5-2.5l5 5m0-5l-5 5"/>`;
+  if (result === 'lost') return `<path class="lost" d="M${x} ${y}${writeSymbols.lost}"/>`;
   return `<circle class="${result}" cx="${x}" cy="${y}" r="${result === 'unknown' ? 2.5 : 1.8}"/>`;
 }
 

@@ -180,3 +180,9 @@ function describeLostWrites(drill: DrillView): string {
   if (lost === null) return words.lossesNotChecked;
   return lost.length === 0 ? words.noneLost : words.someLost(lost.length);
 }
+
+/**
+ * Returns when a write or ping is drawn, in milliseconds after the fault. A successful one stands at its response,
+ * because a slow one that was sent during an outage would otherwise fill it.
+ */
+export const getTickTime = ({ ms, took, ok }: DrillSample): number => (ok === true ? ms + (took ?? 0) : ms);

@@ -5,6 +5,7 @@ import {
   buildDrillFacts,
   formatFaultOffset,
   getDrillStopwatch,
+  getTickTime,
   describeDrillWrites,
 } from './drill-text.ts';
 import { labWords } from '../words.ts';
@@ -167,4 +168,8 @@ test('all bars share one axis, and the longest reaches its end', () => {
 
 test('a time that rounds to zero has no sign', () => {
   expect([-20, -4, 0, 4].map(formatFaultOffset)).toEqual(['-0.02 s', '0.00 s', '0.00 s', '0.00 s']);
+});
+
+test('a slow write is drawn when it was acknowledged, and a failed one when it was sent', () => {
+  expect([true, false].map((ok) => getTickTime({ ms: 200, took: 4490, ok }))).toEqual([4690, 200]);
 });

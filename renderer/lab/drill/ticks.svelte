@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { DrillView, DrillSample } from '../../../shared/model/drill.ts';
   import { labWords } from '../words.ts';
-  import { formatFaultOffset } from './drill-text.ts';
+  import { formatFaultOffset, getTickTime } from './drill-text.ts';
 
   /**
    * The time axis of a drill, with a mark for the fault and a tick for each write of the canary. All times are in
@@ -17,7 +17,7 @@
   const wasFaultInjected = $derived(drill.at !== null);
   /** The axis spans the first to the last write, and at least 1 s before to 2 s after the fault. */
   const fromMs = $derived(Math.min(-1000, ticks[0]?.ms ?? 0));
-  const toMs = $derived(Math.max(2000, ticks.at(-1)?.ms ?? 0));
+  const toMs = $derived(ticks.reduce((latest, tick) => Math.max(latest, getTickTime(tick)), 2000));
   const toAxisPosition = (ms: number): string => `${String(((ms - fromMs) / (toMs - fromMs)) * 100)}%`;
   function getTickClass({ ok }: DrillSample): string {
     if (ok === null) return 'pending';
@@ -35,7 +35,8 @@
   title={words.canarySummary(drill.writes.acknowledged, drill.writes.failed)}
 >
   {#if wasFaultInjected}<i class="fault" style="left:{toAxisPosition(0)}"></i>{/if}
-  {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{toAxisPosition(tick.ms)}"></i>{/each}
+  {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{toAxisPosition(getTickTime(tick))}"
+    ></i>{/each}
 </div>
 <p class="t11 dim">
   <span>{formatFaultOffset(fromMs)}</span>

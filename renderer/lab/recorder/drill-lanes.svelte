@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { DrillView, DrillSample } from '../../../shared/model/drill.ts';
+  import { getTickTime } from '../drill/drill-text.ts';
   import { labWords } from '../words.ts';
   import type { RecorderWindow } from './window.svelte.ts';
 
@@ -14,12 +15,11 @@
   const lanes = $derived.by(() => {
     const { at: faultAt, writes, canary, path: pings } = drill;
     const listVisibleTicks = (samples: readonly DrillSample[]) =>
-      samples.flatMap(({ ms: msAfterFault, ok }) => {
-        const isUnanswered = ok === null;
+      samples.flatMap((sample) => {
+        const isUnanswered = sample.ok === null;
         if (faultAt === null || isUnanswered) return [];
-        const sentAt = faultAt + msAfterFault;
-        if (sentAt < timeWindow.from || sentAt > timeWindow.to) return [];
-        return [{ sentAt, ok }];
+        const at = faultAt + getTickTime(sample);
+        return at < timeWindow.from || at > timeWindow.to ? [] : [{ at, ok: sample.ok }];
       });
     const writeLane = {
       title: labWords.drill.canarySummary(writes.acknowledged, writes.failed),
@@ -35,7 +35,7 @@
   <div class="track" title={lane.title}>
     {#each lane.ticks as tick, index (index)}<i
         class={tick.ok ? 'tick' : 'tick bad'}
-        style="left:{timeWindow.toPercent(tick.sentAt)}"
+        style="left:{timeWindow.toPercent(tick.at)}"
       ></i>{/each}
   </div>
 {/each}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { writeSymbols } from '../../../shared/experiment/write-symbols.ts';
   import type { WriteSpan } from '../../../shared/model/writing.ts';
   import { writingWords } from '../writing/words.ts';
   import type { RecorderWindow } from './window.svelte.ts';
@@ -25,13 +26,7 @@
    * made.
    */
   const minSpacing = { pixels: 10, ms: 200 } as const;
-  /** The SVG path of each tick, relative to its centre: a vertical line, a circle, a cross and a square. */
-  const tickPaths: Readonly<Record<WriteSpan['kind'], string>> = {
-    acknowledged: 'm0-4v8',
-    'at-risk': 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
-    failed: 'm-2.5-2.5l5 5m0-5l-5 5',
-    lost: 'm-2.5-2.5h5v5h-5z',
-  };
+  const tickPaths = { ...writeSymbols, acknowledged: 'm0-4v8' };
   /** One SVG path for each kind of tick. The lane is divided into equal slots, each of which has at most one tick. */
   const pathsByKind = $derived.by(() => {
     const slotCount = Math.max(

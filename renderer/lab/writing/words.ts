@@ -46,5 +46,5 @@ export const writingWords = {
   firstSideLane: 'Writes (shaded: side A)',
   /** In a partition, each side has its own lane. Lane 0 is side A, lane 1 is side B, and so on. */
   sideLane: (laneIndex: number) => `Writes, side ${String.fromCharCode(65 + laneIndex)}`,
-  laneTip: 'Line: acknowledged. Ring: at risk. Cross: failed. Square: lost',
+  laneTip: 'Line: acknowledged. Triangle: at risk. Cross: failed. Square: lost',
 } as const;

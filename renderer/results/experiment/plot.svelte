@@ -1,5 +1,6 @@
 <script lang="ts">
   import { layOutPlot } from '../../../shared/experiment/plot.ts';
+  import { writeSymbols } from '../../../shared/experiment/write-symbols.ts';
   import type { ExperimentView, WritePoint } from '../../../shared/model/experiment.ts';
   import { resultWords } from '../words.ts';
 
@@ -20,10 +21,10 @@
 
   /** The SVG path of each result's symbol, relative to its centre. Later entries are drawn over earlier ones. */
   const symbolPaths: Readonly<Record<WritePoint['result'], string>> = {
-    refused: 'm-2 0h4',
+    refused: writeSymbols.refused,
     acknowledged: 'h0',
-    unknown: 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
-    lost: 'm-2.5-2.5l5 5m0-5l-5 5',
+    unknown: writeSymbols.unknown,
+    lost: writeSymbols.lost,
   };
   const legend = $derived([
     ...(['acknowledged', 'lost', 'unknown', 'refused'] as const).map((kind) => ({
@@ -145,6 +146,7 @@
     stroke: var(--warn);
   }
   .lost {
+    fill: var(--danger);
     stroke: var(--danger);
   }
   .stale {
