@@ -30,6 +30,9 @@ const laterMeaningCost = 0.5;
 /** The bonus that breaks ties in favour of a title that begins with the search word. */
 const titleStartBonus = 0.25;
 
+/** The bonus for a title that is exactly the query. It outweighs `titleStartBonus` and any tie. */
+const exactTitleBonus = 1;
+
 /** How many letters of a synonym must be typed before it is recognised. */
 const minSynonymPrefixLength = 3;
 
@@ -82,7 +85,9 @@ function scoreEntry(action: PaletteAction, queryWords: readonly string[], openLa
   // "kill leader" finds the entry that kills, even if "leader" is only its keyword and another title has both words.
   const startsWithFirstWord = matches[0]?.matchedIndices[0] === 0;
   const leadingWordBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
-  const score = matches.reduce((sum, match) => sum + match.score, getBaseScore(action, openLab) + leadingWordBonus);
+  const isExact = action.title.toLowerCase().replace(/…$/, '') === queryWords.join(' ');
+  const bonus = getBaseScore(action, openLab) + leadingWordBonus + (isExact ? exactTitleBonus : 0);
+  const score = matches.reduce((sum, match) => sum + match.score, bonus);
   return { action, score, isAbbreviation, matchedIndices: matches.flatMap(({ matchedIndices }) => matchedIndices) };
 }
 

@@ -39,6 +39,7 @@ test('the palette selects what is meant, in this lab', async ({ page }) => {
   for (const [query, title] of [
     ['', /^Open a shell on node-1/],
     ['destroy', /^Destroy this-lab…/],
+    ['add node', /^Add node/],
     ['delete', /^Destroy this-lab…/],
     ['snapshot', /^Take a snapshot of this-lab/],
     ['stop all', /^Stop all nodes of this-lab…/],
@@ -96,6 +97,20 @@ test('? lists every key, but is a character in a field', async ({ page }) => {
     'Ctrl+Shift+F',
     'Delete',
   ]);
+});
+
+test('the manual searches its whole text, and opens the section', async ({ page }) => {
+  await page.getByRole('button', { name: 'Manual' }).click();
+  const manual = page.getByRole('dialog', { name: 'Manual' });
+  const field = manual.getByRole('searchbox', { name: 'Search the manual' });
+  await field.fill('xyzzy');
+  await expect(manual.getByText('No section has all these words.')).toBeVisible();
+  await field.fill('Russian GREEK');
+  await manual.getByRole('button', { name: /^Palette and keys/ }).click();
+  await expect(manual.getByRole('heading', { name: 'Palette and keys' })).toBeInViewport();
+  await field.fill('never run');
+  await field.press('Enter');
+  await expect(manual.getByRole('heading', { name: 'Never run' })).toBeInViewport();
 });
 
 test('the manual opens with one click, shows its pictures and follows its links, without any other request', async ({

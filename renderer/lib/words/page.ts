@@ -71,6 +71,8 @@ export const pageWords = {
   manual: {
     title: 'Manual',
     pageTitle: (title: string) => `Manual: ${title}`,
+    search: 'Search the manual',
+    noResults: 'No section has all these words.',
     pageListLabel: 'Pages of the manual',
     shortcutsTitle: 'Keyboard shortcuts',
   },

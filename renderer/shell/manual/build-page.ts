@@ -2,7 +2,14 @@ import type { Nodes } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { gfm } from 'micromark-extension-gfm';
-import type { BuiltManualPage, ManualContentsGroup, ManualPiece, ManualSection, ManualElement } from './tree.ts';
+import {
+  getManualText,
+  type BuiltManualPage,
+  type ManualContentsGroup,
+  type ManualPiece,
+  type ManualSection,
+  type ManualElement,
+} from './tree.ts';
 
 /** The HTML tag for each type of Markdown node that needs no special conversion. */
 const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
@@ -26,7 +33,7 @@ export function buildManualPage(markdown: string): BuiltManualPage {
   const elements = listManualElements(pieces);
   // The title is the first heading, up to a colon. Only headings have an anchor.
   const firstHeading = elements.find(({ anchor }) => anchor !== undefined);
-  const [title = ''] = getText(firstHeading ?? '').split(':');
+  const [title = ''] = getManualText(firstHeading ?? '').split(':');
   return {
     title,
     // The table of contents.
@@ -50,10 +57,10 @@ function listContentsGroups(elements: readonly ManualElement[]): readonly Manual
   for (const row of elements.filter(({ tag }) => tag === 'tr')) {
     // In document order, the row's first cell is followed by the first element inside that cell.
     const [cell, cellContent] = listManualElements(row.children.slice(0, 1));
-    const isHeaderOrHasText = cell?.tag === 'th' || getText(cell ?? '') !== '';
+    const isHeaderOrHasText = cell?.tag === 'th' || getManualText(cell ?? '') !== '';
     if (cellContent?.tag === 'strong') {
       currentGroupUrls = [];
-      groups.push({ title: getText(cellContent), urls: currentGroupUrls });
+      groups.push({ title: getManualText(cellContent), urls: currentGroupUrls });
     } else if (isHeaderOrHasText) currentGroupUrls = undefined;
     currentGroupUrls?.push(...listManualElements(row.children).flatMap(({ url }) => url ?? []));
   }
@@ -66,14 +73,14 @@ function listContentsGroups(elements: readonly ManualElement[]): readonly Manual
  */
 function listTableKeywords(table: ManualElement): readonly string[] {
   const [header, ...elements] = listFirstCellElements(listManualElements(table.children));
-  const keywordTag = header !== undefined && getText(header) === 'term' ? 'td' : 'code';
-  return elements.filter(({ tag }) => tag === keywordTag).map(getText);
+  const keywordTag = header !== undefined && getManualText(header) === 'term' ? 'td' : 'code';
+  return elements.filter(({ tag }) => tag === keywordTag).map(getManualText);
 }
 
 /** Splits a page at its headings. */
 function listSections(elements: readonly ManualElement[]): readonly ManualSection[] {
   const headings = elements.flatMap((element, position) =>
-    element.anchor === undefined ? [] : [{ heading: getText(element), anchor: element.anchor, position }],
+    element.anchor === undefined ? [] : [{ heading: getManualText(element), anchor: element.anchor, position }],
   );
   return headings.map(({ heading, anchor, position }, index) => {
     const sectionElements = elements.slice(position, headings[index + 1]?.position);
@@ -85,9 +92,6 @@ function listSections(elements: readonly ManualElement[]): readonly ManualSectio
 /** Lists all elements in these pieces, at any depth, in document order. */
 export const listManualElements = (pieces: readonly ManualPiece[]): readonly ManualElement[] =>
   pieces.flatMap((piece) => (typeof piece === 'string' ? [] : [piece, ...listManualElements(piece.children)]));
-
-const getText = (piece: ManualPiece): string =>
-  typeof piece === 'string' ? piece : piece.children.map(getText).join('');
 
 /** Converts a node of the Markdown syntax tree to HTML elements and texts. */
 function convertNode(node: Nodes): readonly ManualPiece[] {
@@ -111,7 +115,7 @@ function convertNode(node: Nodes): readonly ManualPiece[] {
       // The anchor is derived as on GitHub: `7. Test it` becomes `7-test-it`. Headings are demoted by two levels,
       // because the dialog's own title is an `h2`.
       const anchor = convertChildren()
-        .map(getText)
+        .map(getManualText)
         .join('')
         .toLowerCase()
         .replace(/[^\p{L}\p{N} _-]/gu, '')
@@ -123,7 +127,7 @@ function convertNode(node: Nodes): readonly ManualPiece[] {
         tag: 'tr',
         children: cells.map((cell) => ({ tag: index === 0 ? 'th' : 'td', children: convertNode(cell) })),
       }));
-      const nonEmptyRows = rows.filter((row) => getText(row) !== '');
+      const nonEmptyRows = rows.filter((row) => getManualText(row) !== '');
       return [{ tag: 'table', children: [{ tag: 'tbody', children: nonEmptyRows }] }];
     }
     default: {

@@ -4,9 +4,10 @@
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import PageText from './page-text.svelte';
-  import { manualGroups, findManualPage } from './pages.ts';
+  import { manualGroups, manualPages, findManualPage } from './pages.ts';
+  import { listSearchableSections, searchManual } from './search.ts';
 
-  /** The dialog with the built-in manual: the list of pages beside the text of the current page. */
+  /** The dialog with the built-in manual: a search field and the list of pages, beside the text of the current page. */
   interface Props {
     pagePath: string;
     /** The anchor of a heading to scroll to, or `''` for none. The component clears it when it starts to scroll. */
@@ -20,6 +21,9 @@
   let navElement = $state<HTMLElement | null>(null);
   let articleElement = $state<HTMLElement | null>(null);
   const currentPage = $derived(findManualPage(pagePath));
+  let query = $state('');
+  const sections = $derived(listSearchableSections(manualPages));
+  const results = $derived(query.trim() === '' ? null : searchManual(sections, query));
 
   async function navigateTo(path: string, headingAnchor = ''): Promise<void> {
     pagePath = path;
@@ -39,17 +43,34 @@
 
 <Dialog open title={words.manual.title} width={1120} {onClose} focus={() => articleElement}>
   <div class="manual">
+    <input
+      type="search"
+      bind:value={query}
+      aria-label={words.manual.search}
+      placeholder={words.manual.search}
+      onkeydown={({ key }) => {
+        if (key === 'Enter' && results?.[0] !== undefined) void navigateTo(results[0].path, results[0].anchor);
+      }}
+    />
     <nav bind:this={navElement} aria-label={words.manual.pageListLabel}>
-      {#each manualGroups as group (group.title)}
-        <div role="group" aria-label={group.title}>
-          <div class="caption" aria-hidden="true">{group.title}</div>
-          {#each group.pages as { path, title } (path)}
-            <button aria-current={path === pagePath ? 'page' : undefined} onclick={() => void navigateTo(path)}>
-              {title}
-            </button>
-          {/each}
-        </div>
-      {/each}
+      {#if results !== null}
+        {#each results as { path, anchor: headingAnchor, heading, pageTitle }, index (index)}
+          <button onclick={() => void navigateTo(path, headingAnchor)}>
+            {heading} <span class="dim t12">{pageTitle}</span>
+          </button>
+        {:else}<p class="caption" role="status">{words.manual.noResults}</p>{/each}
+      {:else}
+        {#each manualGroups as group (group.title)}
+          <div role="group" aria-label={group.title}>
+            <div class="caption" aria-hidden="true">{group.title}</div>
+            {#each group.pages as { path, title } (path)}
+              <button aria-current={path === pagePath ? 'page' : undefined} onclick={() => void navigateTo(path)}>
+                {title}
+              </button>
+            {/each}
+          </div>
+        {/each}
+      {/if}
     </nav>
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -67,15 +88,22 @@
 <style>
   .manual {
     display: grid;
-    grid-template-columns: 208px minmax(0, 1fr);
-    gap: 16px;
+    grid-template: auto minmax(0, 1fr) / 208px minmax(0, 1fr);
+    gap: 8px 16px;
     height: calc(100vh - 176px);
   }
   nav,
   article {
     overflow: auto;
   }
+  input {
+    margin: 4px 0 0;
+  }
+  span {
+    display: block;
+  }
   article {
+    grid-area: 1 / 2 / 3;
     padding: 8px 16px;
     border-left: 1px solid var(--line);
     outline-offset: -2px;
@@ -98,6 +126,7 @@
     outline-offset: -2px;
     background: none;
     text-align: left;
+    overflow-wrap: anywhere;
     cursor: pointer;
   }
   button:hover {

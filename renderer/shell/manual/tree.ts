@@ -13,6 +13,9 @@ export interface ManualElement {
   readonly picture?: { readonly url: string; readonly alt: string };
 }
 
+export const getManualText = (piece: ManualPiece): string =>
+  typeof piece === 'string' ? piece : piece.children.map(getManualText).join('');
+
 /** The part of a page from one heading to the next. */
 export interface ManualSection {
   readonly heading: string;
