@@ -266,7 +266,7 @@
       {#each commonParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
       {#if rareParameters.length > 0}
         <details bind:open={areRareSettingsShown}>
-          <summary>{words.options.moreSettings(rareParameters.length)}</summary>
+          <summary>{words.options.advanced(rareParameters.length)}</summary>
           <div class="column rare">
             {#each rareParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
           </div>

@@ -14,6 +14,7 @@ export const openNetworkParameter: Parameter = {
   help: 'Lets the nodes download packages and images, as `apt install` does. Needs Docker or Podman.',
   type: 'boolean',
   default: false,
+  rare: true,
 };
 
 /** What that setting grants. */

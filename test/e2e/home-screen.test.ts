@@ -120,7 +120,7 @@ test('in a long form, a refusal is in view and the deploy can be tried again; a 
   await expect(page.getByRole('button', { name: 'Deploy a', exact: true })).toBeEnabled();
 
   await page.getByLabel('Name', { exact: true }).fill('my_lab');
-  await page.getByText(/more settings/).click();
+  await page.getByText(/^Advanced/).click();
   await page.getByText('Container privileges').scrollIntoViewIfNeeded();
   await expect(page.getByText('No underscores.')).not.toBeInViewport();
   await page.getByRole('button', { name: 'Show the mistake' }).click();

@@ -41,6 +41,7 @@ export const diskFaultsParameter: Parameter = {
   help: 'Lets you make a disk slow, full or failing, and cut the power. Each write of the servers then takes longer.',
   type: 'boolean',
   default: false,
+  rare: true,
 };
 
 /** Whether a lab was deployed with the setting that enables disk faults. */

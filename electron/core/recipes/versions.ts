@@ -56,6 +56,7 @@ export const buildVersionParameter = (versions: ProductVersions): Parameter => (
   help: 'Start on the previous one to rehearse an upgrade. Its image is built at its first use.',
   type: 'choice',
   default: getDefaultVersion(versions),
+  rare: true,
   choices: (['current', 'previous'] as const).map((value) => ({ value, title: `${value}: ${versions[value]}` })),
 });
 

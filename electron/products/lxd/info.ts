@@ -102,6 +102,7 @@ function buildParameters({ adminArgv, title, supportsTrustPassword }: LxdDialect
       help: 'Puts the REST API for clients (core.https_address) and the traffic between members (cluster.https_address) on separate networks. Use it to try such a setup.',
       type: 'boolean',
       default: false,
+      rare: true,
     },
     {
       key: 'offlineThreshold',

@@ -11,6 +11,7 @@ export const datapathParameter: Parameter = {
   help: 'The datapath of Open vSwitch. The one in the kernel needs virtual machines.',
   type: 'choice',
   default: 'userspace',
+  rare: true,
   choices: [
     { value: 'userspace', title: 'in userspace' },
     { value: 'kernel', title: 'in the kernel' },

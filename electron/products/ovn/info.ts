@@ -82,6 +82,7 @@ export const namespacesParameter: Parameter = {
   help: 'Allows `ip netns`, which most tutorials use for their workloads. With Docker or Podman, this grants SYS_ADMIN: root in a node can take over your machine.',
   type: 'boolean',
   default: false,
+  rare: true,
 };
 
 /** The privileges of a node with Open vSwitch in userspace. */

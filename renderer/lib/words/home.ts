@@ -179,7 +179,7 @@ export const homeWords = {
         `${title}${node === undefined ? '' : ` on ${node}`}`,
         ...Object.entries(settings).map(([key, value]) => `${key} ${String(value)}`),
       ].join(', '),
-    moreSettings: (count: number) => formatCountWithNoun(count, 'more setting'),
+    advanced: (count: number) => `Advanced: ${formatCountWithNoun(count, 'setting')}`,
     privileges: 'Container privileges',
     privilegesIfTurnedOn: 'If turned on, the containers also get:',
     privilegesGranted: 'The containers also get:',

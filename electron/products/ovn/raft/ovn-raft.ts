@@ -60,6 +60,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
       help: 'Used by the servers and clients of the databases. For TLS, ovs-pki on node-1 issues the certificates.',
       type: 'choice',
       default: 'tcp',
+      rare: true,
       choices: [
         { value: 'tcp', title: 'tcp: not encrypted' },
         { value: 'ssl', title: 'ssl: TLS' },
