@@ -61,11 +61,14 @@
     if (!lab.sizes.dockShown) return '34px';
     return dockFitsContent ? 'auto' : `${dockHeight}px`;
   });
+  const isRightColumnVacant = $derived(rightColumn === null && reservesRightColumn && !lab.isDockMaximised);
   /**
    * Whether the right column reaches down to the bottom, beside the dock. Between a pane and the column, a terminal
    * would be too narrow.
    */
-  const isRightColumnTall = $derived(rightColumn !== null && (lab.isDockMaximised || dockFitsContent || pane === null));
+  const isRightColumnTall = $derived(
+    rightColumn === null ? isRightColumnVacant : lab.isDockMaximised || dockFitsContent || pane === null,
+  );
 </script>
 
 <div class="columns">
@@ -102,7 +105,7 @@
         />
         <div class="cards">{@render rightColumn()}</div>
       </div>
-    {:else if reservesRightColumn && !lab.isDockMaximised}
+    {:else if isRightColumnVacant}
       <div class="side" style:width="{rightColumnWidth}px"><p class="vacant dim t12">{words.emptyColumn}</p></div>
     {/if}
     <div class="edge">
@@ -196,7 +199,7 @@
     min-width: 0;
     padding: 12px 12px 12px 7px;
   }
-  .cards > :global(*) {
+  .rows .cards > :global(*) {
     flex: 0 100 auto;
     min-height: min(160px, 30%);
     border: 1px solid var(--line-2);
@@ -206,12 +209,12 @@
     outline-offset: -2px;
     overflow: hidden auto;
   }
-  .cards > :global([data-region='incident']:not(.open)) {
+  .rows .cards > :global([data-region='incident']:not(.open)) {
     flex: none;
     min-height: 0;
   }
   /* An open incident shrinks last, because its heading and buttons would leave only a slit for its text. */
-  .cards > :global([data-region='incident'].open) {
+  .rows .cards > :global([data-region='incident'].open) {
     flex-shrink: 1;
   }
   /* Above a terminal, each card would get only a few lines, so the cards scroll together. */

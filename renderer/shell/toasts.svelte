@@ -73,7 +73,7 @@
     display: flex;
     gap: 10px;
     align-items: flex-start;
-    width: 360px;
+    width: 348px;
     padding: 10px 8px 10px 12px;
     border: 1px solid var(--edge);
     border-radius: var(--r-8);
@@ -89,5 +89,11 @@
   }
   .toast > :global(svg) {
     margin-top: 2px;
+  }
+  /* It stays within the right column of a lab, beside the dock. */
+  @media (max-width: 1200px) {
+    .toast {
+      width: 316px;
+    }
   }
 </style>

@@ -5,6 +5,7 @@ import type { Warning } from '../../shared/model/warning.ts';
 import type { WritingView } from '../../shared/model/writing.ts';
 import { expectAccessible } from './axe.ts';
 import { LabPage } from './lab-page.ts';
+import { poolRun } from './lab/action-run.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { healthy, nodeOn, openView, typed } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
@@ -169,7 +170,8 @@ test('a folded card shows the command that it types, and that waits for a shell 
 
 test('in a small window, the card names what is out of view, and the keyboard gets there', async ({ page }) => {
   await page.setViewportSize({ width: 1024, height: 560 });
-  await openView(page, broken());
+  const server = await openView(page, broken());
+  server.listRun({ ...poolRun('done'), lab: 'microovn-1' });
   const { incident } = new LabPage(page);
   const more = incident.getByRole('button', { name: /^More below/ });
   await expect(more).toBeVisible();

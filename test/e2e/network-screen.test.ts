@@ -33,6 +33,13 @@ const withoutNode2 = JSON.parse(
     .replaceAll('"node":"node-2","runs":true', '"node":"node-2","runs":false'),
 ) as LogicalNetwork;
 
+async function openTrace(page: Page): Promise<void> {
+  const tab = page.getByRole('tab', { name: 'Trace' });
+  await expect(tab).toHaveCount(0);
+  await button(page, 'Network').click();
+  await tab.click();
+}
+
 async function saved(page: Page, item: string): Promise<Buffer> {
   await button(page, 'Export the picture').click();
   const download = page.waitForEvent('download');
@@ -105,7 +112,7 @@ test('a trace shows its path and the ACL that decides, until the network changes
   const server = await openLabWith(page, tenant);
   const dock = page.getByRole('tabpanel', { name: 'Trace' });
   server.answers['network.trace'] = () => traceOf('dropped');
-  await page.getByRole('tab', { name: 'Trace' }).click();
+  await openTrace(page);
   await dock.getByLabel('From').selectOption('web-1');
   await dock.getByLabel('To', { exact: true }).selectOption('db-2');
   await dock.getByLabel('Protocol').selectOption('TCP');
@@ -157,7 +164,7 @@ test('a trace offers to ask only the rules, and shows the way of an answer that 
   const server = await openLabWith(page, tenant);
   const dock = page.getByRole('tabpanel', { name: 'Trace' });
   server.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
-  await page.getByRole('tab', { name: 'Trace' }).click();
+  await openTrace(page);
   await button(page, 'Trace').click();
   await expect(button(page, 'Ask only the rules')).toBeVisible();
 
@@ -186,7 +193,7 @@ test('the hop that drops an answer is selected, and stays in view in a smaller w
   const answer = [port, { ...at, matched: [] }, { ...router, state: 'dropped', text: 'Policy 100 drops the packet' }];
   const headline = 'Delivered to db-2, but the answer is dropped at edge';
   server.answers['network.trace'] = () => ({ ...there, answer, headline, verdict: 'fails' }) as typeof there;
-  await page.getByRole('tab', { name: 'Trace' }).click();
+  await openTrace(page);
   await button(page, 'Trace').click();
   const selected = page.getByRole('list', { name: 'Path of the packet' }).locator('.explained');
   await expect(selected).toContainText('Policy 100 drops the packet');
@@ -209,7 +216,7 @@ test('Trace keeps asking only the rules until the sender is bound', async ({ pag
     await button(page, name).click();
     await button(page, 'Show output').waitFor();
   };
-  await page.getByRole('tab', { name: 'Trace' }).click();
+  await openTrace(page);
   for (const name of ['Trace', 'Ask only the rules', 'Trace', 'Send for real', 'Trace']) await press(name);
   server.network(boundTo('node-1'));
   await page.getByText('The network has changed since.').waitFor();

@@ -7,7 +7,7 @@ import { healthy, nodeOn, openScreen, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 
-const arrowsFrom = (page: Page, node: string) => page.getByRole('button', { name: `Replication from ${node}` });
+const arrowsFrom = (page: Page, node: string) => page.locator(`[data-link^="${node} →"]`);
 const zone = (page: Page, name: string) => page.getByRole('group', { name: `Zone ${name}` });
 const racks = () =>
   lxdView({ nodes: 6, kept: 'little', domains: ['rack-a', 'rack-a', 'rack-b', 'rack-b', 'rack-c', 'rack-c'] });
@@ -15,15 +15,18 @@ const racks = () =>
 test('the arrows start at the leader of the chosen database, and a new leader moves no card', async ({ page }) => {
   const server = await openScreen(page);
   await expect(arrowsFrom(page, 'node-1')).toHaveCount(2);
+  await expect(page.getByText('voting replica')).toHaveText(['voting replica, no lag']);
   const measureCards = () => Promise.all([1, 2, 3].map((number) => nodeOn(page, `node-${number}`).boundingBox()));
   const before = await measureCards();
   server.push(labView({ ...healthy, leaders: { nb: 2, sb: 3 } }));
   await expect(arrowsFrom(page, 'node-2')).toHaveCount(2);
-  await page.getByRole('group', { name: 'Database to draw' }).getByRole('button', { name: 'OVN SB' }).press('Enter');
+  await page.getByRole('button', { name: /^OVN Southbound/ }).press('Enter');
   await expect(page.locator('.canvas .leading')).toHaveAccessibleName(/^OVN SB leader on node-3/);
   expect(await measureCards()).toEqual(before);
-  await arrowsFrom(page, 'node-3').first().press('Enter');
+  await arrowsFrom(page, 'node-3').first().locator('.head').click();
   await expect(page.getByRole('complementary', { name: 'node-1' })).toBeVisible();
+  server.push(labView({ ...healthy, fate: { 1: 'killed' }, leaders: { nb: 2, sb: 3 } }));
+  await expect(page.getByRole('button', { name: /^Replication from/ })).toHaveText([/not replicating\s*node is down/]);
 });
 
 test('zones show their votes, the forecast for their loss, and a better placement', async ({ page }) => {

@@ -172,7 +172,6 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   await expect(warning).not.toContainText('quorate');
   await warning.getByRole('button').last().click();
   await expect.poll(() => typed(server)).toEqual(['node-2: sv up x']);
-  await page.getByRole('button', { name: 'Show the incident' }).click();
   await warning.getByRole('button').first().click();
   await page.getByRole('dialog').getByRole('button', { name: 'Make node-2 a standby' }).click();
   await expect.poll(() => inputsOf(server, 'lab.action')).toMatchObject([{ settings: { how: 'copy', force: true } }]);

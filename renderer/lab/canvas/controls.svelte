@@ -141,6 +141,7 @@
     gap: 8px;
     align-items: center;
     min-height: 24px;
+    overflow-wrap: normal;
     color: var(--ink-2);
   }
   input {

@@ -22,10 +22,13 @@
 </script>
 
 <!--
-  The popup is centred on the cursor, but stays inside the recorder. `--names` and `--zoom` are the widths of the
-  columns to the left and right of the timeline.
+  The popup is centred on the cursor, but stays inside the recorder, and clear of the dock's tabs. `--names` and
+  `--zoom` are the widths of the columns to the left and right of the timeline.
 -->
-<div class="under" style="left:clamp(8px, calc({cursorLeft} - {halfPopupWidth}), calc(100% - 320px))">
+<div
+  class="under"
+  style="left:clamp(min(480px, 100% - 320px), calc({cursorLeft} - {halfPopupWidth}), calc(100% - 320px))"
+>
   <b>{formatTimeOfDay(at)}</b>
   {#each events.slice(0, maxEvents) as event, index (index)}
     <span>

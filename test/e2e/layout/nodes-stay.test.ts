@@ -92,8 +92,10 @@ for (const size of windows) {
       await expectInPlace('an incident above the receipt');
       await lab.dock.getByRole('tab', { name: 'Recorder' }).click();
       await expectInPlace('the recorder');
-      const databaseLanes = lab.recorder.getByText(/^(OVN \w+bound|\w+ database|MicroOVN.*)$/);
-      await expect(databaseLanes).toHaveCount(size.height < 760 ? 1 : after.databases.length);
+      const lanes = lab.recorder.locator('.lane');
+      const shown = size.height < 760 ? after.databases.filter(({ id }) => /nb|dqlite/.test(id)) : after.databases;
+      await expect(lanes).toContainText([...shown.map(({ title }) => title), 'Writes']);
+      if (size.height < 760) await expect(lanes).toHaveCount(2);
       await lab.select('node-3');
       await expectInPlace('a panel');
 

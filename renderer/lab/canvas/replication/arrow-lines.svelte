@@ -15,10 +15,11 @@
     {@const { link, points, endsAtCut, cross, bracket } = arrow}
     {@const headSize = link.synchronous ? 14 : 10}
     {@const line = formatRoundedPath(points, endsAtCut ? 0 : headSize - 1)}
-    <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
+    <!-- Mouse only: keyboard users select the link by its label, or else its replica's node. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
       class={['arrow', link.state, { synchronous: link.synchronous, selected: isArrowSelected(lab, arrow) }]}
+      data-link={link.key}
       onclick={(event) => {
         event.stopPropagation();
         selectArrow(lab, arrow);

@@ -3,7 +3,7 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Replica } from '../../../../shared/model/replica.ts';
 import { activeBackup, cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
-import { describeReplication } from './caption.ts';
+import { describeReplication, describeUsualLinks } from './caption.ts';
 import { listDrawnLinks } from './drawn-links.ts';
 
 const listLinks = (database: DatabaseView) => listDrawnLinks({} as LabView, database);
@@ -31,7 +31,8 @@ test('a voter has a thick line, a stand-by a thin one and a spare none, and unme
     ['node-2', true],
     ['node-3', false],
   ]);
-  expect(describeReplication(database, links)).toBe('dqlite · a commit needs 2 of 2 voters · lag not measured');
+  expect(describeReplication(database, links)).toBe('dqlite · a commit needs 2 of 2 voters');
+  expect(describeUsualLinks(links)).toBe('voting replica, lag not measured');
 });
 
 test('a former primary that is down gets a stopped line from the new one', () => {

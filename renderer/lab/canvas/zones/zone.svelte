@@ -43,7 +43,7 @@
   const spareWidth = $derived(block.right - block.left - 9 * Math.max(name.length, 6));
   const isStacked = $derived(spareWidth < (isDivided ? 154 : 190));
   /** With less room, a whole zone shows only its votes, and a divided one only its share of the nodes. */
-  const showsAllTexts = $derived(spareWidth >= 270);
+  const showsAllTexts = $derived(spareWidth >= 245);
   const isAway = $derived(block.nodes.every((node) => lab.cards.get(node)?.state === 'unknown'));
 </script>
 
