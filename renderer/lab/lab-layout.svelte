@@ -201,7 +201,7 @@
   }
   .rows .cards > :global(*) {
     flex: 0 100 auto;
-    min-height: min(160px, 30%);
+    min-height: min(160px, 34%);
     border: 1px solid var(--line-2);
     border-radius: var(--r-8);
     background: var(--surface);

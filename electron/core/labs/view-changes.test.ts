@@ -250,10 +250,13 @@ test('reports a server that stops, hangs or returns while its node runs', () => 
 
 test('the only server stops leading when its node dies, but not when it is merely silent', () => {
   const changes = new ViewChanges();
-  const listActions = (condition: 'up' | 'silent' | 'gone') =>
-    changesIn(changes, { databases: [cluster([condition])] }).map(({ action }) => action);
-  expect(listActions('up')).toEqual(['leader']);
-  expect(listActions('silent')).not.toContain('no-leader');
-  expect(listActions('gone')).toContain('no-leader');
-  expect(listActions('up')).toContain('leader');
+  const up = cluster(['up']);
+  const silent = cluster(['silent']);
+  const gone = { ...silent, replicas: silent.replicas.map((one): Replica => ({ ...one, kind: 'gone' })) };
+  const listActions = (database: typeof up) =>
+    changesIn(changes, { databases: [database] }).map(({ action }) => action);
+  expect(listActions(up)).toEqual(['leader']);
+  expect(listActions(silent)).not.toContain('no-leader');
+  expect(listActions(gone)).toContain('no-leader');
+  expect(listActions(up)).toContain('leader');
 });

@@ -27,7 +27,7 @@
 -->
 <div
   class="under"
-  style="left:clamp(min(480px, 100% - 320px), calc({cursorLeft} - {halfPopupWidth}), calc(100% - 320px))"
+  style="left:clamp(min(520px, 100% - 320px), calc({cursorLeft} - {halfPopupWidth}), calc(100% - 320px))"
 >
   <b>{formatTimeOfDay(at)}</b>
   {#each events.slice(0, maxEvents) as event, index (index)}

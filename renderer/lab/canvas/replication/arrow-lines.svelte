@@ -55,6 +55,7 @@
   }
   .head {
     fill: currentColor;
+    pointer-events: fill;
     stroke: none;
   }
   circle {
