@@ -67,6 +67,12 @@ export const buildRecipeCasesPart = (recipes) => ({
 const procedures = { ...buildRecipeCasesPart(recipeNames), name: 'procedures', files: 'endurance/procedures-*' };
 
 /**
+ * Every state of the incident card from a fault to the recovery, on an idle machine and with all processors busy.
+ * @type {Part}
+ */
+const story = { ...buildRecipeCasesPart(recipeNames), name: 'story', files: 'e2e/story' };
+
+/**
  * Wine, a reboot, a user who is not root on the newest Node, rootless Docker, and Debian 13 in QEMU.
  * @type {Part}
  */
@@ -98,6 +104,7 @@ export const longParts = [
     packages: `${podman} ${keyring} ${qemu}`,
   },
   procedures,
+  story,
   platforms,
   { name: 'learning', files: 'endurance/walkthroughs endurance/challenges-*' },
 ];
@@ -181,6 +188,7 @@ export const parts = [
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd patroni valkey net' },
   { ...buildRecipeCasesPart(recipeNames), name: 'evidence', files: 'endurance/evidence' },
   procedures,
+  story,
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

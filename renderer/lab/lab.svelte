@@ -100,8 +100,8 @@
   const showsLabGoneNotice = $derived(isLabGone && !isResultsRoute && !mayWalkthroughReplaceLab);
   /** Whether a challenge hides everything that the product reports. Keep writing is not offered then. */
   const isConcealedByChallenge = $derived(lab.liveView?.concealed === true);
-  /** The incident to show. It is hidden while a shown run changes the lab, because that run explains what happens. */
-  const incident = $derived(showsRunOrDrill && !isLabIdle ? null : services.incident.incident);
+  /** The incident to show. A shown run explains the faults that it causes itself. */
+  const incident = $derived(showsRunOrDrill && !isLabIdle && services.incident.incident?.story === null ? null : services.incident.incident);
   const hasRightColumn = $derived(
     showsRunOrDrill ||
       services.isSidePanelOpen ||

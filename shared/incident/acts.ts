@@ -32,6 +32,9 @@ export interface AttributedFault extends IncidentFault {
 /** For this long after a wipe, a server that has not come back is put down to it. */
 const wipeAftermathMs = 120_000;
 
+/** The engine, which dates the exit of a node, can run on a machine with another clock. */
+const clockSlackMs = 1000;
+
 /** Whether an act's verb is that of a trial. */
 export const isTrialKind = (verb: string): verb is TrialKind => trialKinds.some((kind) => kind === verb);
 
@@ -102,7 +105,9 @@ function findNodeAct(lab: Pick<LabView, 'nodes'>, fault: IncidentFault, acts: re
         const act = ownActs.findLast(({ verb }) => verb === 'cut' || verb === 'reconnect');
         return act?.verb === 'cut' ? act : undefined;
       }
-      const act = ownActs.findLast(({ verb }) => verb !== 'cut' && verb !== 'reconnect');
+      // A stop of the whole lab also names the nodes that were down already.
+      const wasDownBefore = ({ verb, at }: UserAct) => verb === 'stop' && state === 'stopped' && (since ?? Infinity) < at - clockSlackMs;
+      const act = ownActs.findLast((one) => one.verb !== 'cut' && one.verb !== 'reconnect' && !wasDownBefore(one));
       const verbs = state === 'paused' ? ['pause'] : ['kill', 'stop', 'restart', 'power', 'wipe', 'other'];
       // A node that went down long after the act has been started in between, by other means than Quorate.
       const isCause = act !== undefined && verbs.includes(act.verb) && (since ?? 0) <= act.endedAt + changeSettleMs;

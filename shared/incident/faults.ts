@@ -4,6 +4,7 @@ import type { Millis } from '../model/observed.ts';
 import { isCutFrom } from '../model/replica.ts';
 import type { Warning } from '../model/warning.ts';
 import { formatNodeList } from '../text/link-summary.ts';
+import { plural } from '../text/sentences.ts';
 import { isLinkSymptom } from '../verdict/link-warnings.ts';
 import { getTally } from '../verdict/quorum.ts';
 import { getEventTime } from './onset.ts';
@@ -13,7 +14,7 @@ import { isChangedByOtherProcess } from '../verdict/other-process.ts';
 import { traceRootCauses } from '../verdict/root-causes.ts';
 import { explainsAbsence, isClientWarning, isLayoutWarning, isOutageWarning } from '../verdict/warning-kinds.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
-import { isRecovering, buildWarningFaults } from './warning-faults.ts';
+import { buildWarningFaults } from './warning-faults.ts';
 import { describeNodeFault, buildNodeFaults, withFencer, mayBeFencing } from './node-faults.ts';
 import { buildLinkFaults } from './link-faults.ts';
 
@@ -38,7 +39,8 @@ export const compareByTime = (a: { readonly at: Millis | null }, b: { readonly a
 
 /**
  * Derives a lab's faults: the nodes that are down, the faulty links, and the other root causes among its warnings
- * (`traceRootCauses`). Quorate's own work, an interruption and the placement of voters in zones are no faults.
+ * (`traceRootCauses`). Quorate's own work, an interruption, a node that is catching up and the placement of voters in
+ * zones are no faults.
  * @param events the lab's events, oldest first. They supply the times of faults, and show which primary of a split
  *   brain is the new one
  */
@@ -72,6 +74,7 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   const consequences = traceRootCauses({ ...lab, nodes });
   const isExplained = (warning: Warning) =>
     consequences.has(warning) ||
+    warning.recoversFrom !== undefined ||
     isFailoverPastCut(warning, lab) ||
     (explainsAbsence(warning) && downNodes.includes(warning.node ?? ''));
   const hasRealFault =
@@ -80,8 +83,17 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   const isNote = (warning: Warning) => warning.informational === true || (hasRealFault && isLayoutWarning(warning));
   const otherWarnings = unassignedWarnings.filter((warning) => !isNote(warning));
   const rootWarnings = otherWarnings.filter((warning) => !isExplained(warning));
+  // Whatever else is wrong with a node that is down belongs to its fault, e.g. that its data is out of date.
+  const isAbout = (names: readonly string[]) => (warning: Warning) => names.includes(warning.node ?? '');
+  const isAboutDownNode = isAbout(nodeAndLinkFaults.flatMap((fault) => fault.nodes));
   return {
-    faults: [...nodeAndLinkFaults, ...buildWarningFaults(rootWarnings, lab, pastEvents)].toSorted(compareByTime),
+    faults: [
+      ...nodeAndLinkFaults.map((fault) => ({
+        ...fault,
+        warnings: [...fault.warnings, ...rootWarnings.filter(isAbout(fault.nodes))],
+      })),
+      ...buildWarningFaults(rootWarnings.filter((one) => !isAboutDownNode(one)), lab, pastEvents),
+    ].toSorted(compareByTime),
     explainedWarnings: otherWarnings.filter(isExplained),
     notes: unassignedWarnings.filter(isNote),
     notice,
@@ -105,7 +117,15 @@ function isFailoverPastCut({ code, database: id }: Warning, { databases }: Fault
 /** Whether a fault is a fencing, or has only symptoms and effects, so it may be left over from another fault. */
 export const isAftermath = ({ kind, warnings, fencer }: IncidentFault): boolean =>
   fencer !== undefined ||
-  (kind === 'warning' && warnings.every((one) => isRecovering(one) || isLinkSymptom(one) || isEffectWarning(one)));
+  (kind === 'warning' && warnings.every((one) => isLinkSymptom(one) || isEffectWarning(one)));
+
+/** Summarises faults that have ended in one line, which claims nothing about the present. */
+export function formatPastFaultsTitle([first, ...others]: readonly IncidentFault[]): string {
+  if (first === undefined) return '';
+  const subject = first.nodes.length === 0 ? 'The lab' : formatNodeList(first.nodes);
+  const text = first.kind === 'warning' ? `${subject} had a fault` : (first.pastText ?? first.eventText);
+  return others.length === 0 ? text : `${text}, and ${others.length} more ${plural(others.length, 'fault', 'faults')} followed`;
+}
 
 /** Summarises all faults in one line. */
 export function formatFaultsTitle(faults: readonly IncidentFault[], nodes: readonly NodeView[]): string {

@@ -19,6 +19,10 @@ export interface IncidentFault {
    * `stateText`.
    */
   readonly eventText: string;
+  /** For links: what was wrong, once that has ended, e.g. `node-1 was cut off`. */
+  readonly pastText?: string;
+  /** For a partition into two: its sides, the smaller first. */
+  readonly sides?: readonly (readonly string[])[];
   /** Null if its beginning was not observed. */
   readonly at: Millis | null;
   /** The warnings that report the fault itself. */

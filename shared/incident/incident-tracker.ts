@@ -19,7 +19,7 @@ import { findInterruption, splitInterruptionMessage } from '../verdict/interrupt
 export const incidentGapMs = 2000;
 
 /** Servers can report the aftermath of a fault this long after the lab seemed healthy. */
-const aftermathMs = 15_000;
+export const aftermathMs = 15_000;
 
 /** An engine that shuts down stops its nodes one by one, for up to this long before it stops responding. */
 const engineShutdownMs = 20_000;
@@ -32,13 +32,18 @@ const maxEntries = 12;
 
 const getWarningKey = ({ code, node }: Warning) => `${code} ${node ?? ''}`;
 
-const hasActiveRun = (view: LabView): boolean =>
+/** Whether Quorate itself is changing a lab, in any process. */
+export const hasActiveRun = (view: LabView): boolean =>
   view.runId !== null || isChangedByOtherProcess(view) || findNodeWork(view) !== null;
+
+/** Whether a lab is stopped or only partly deployed. That opens no incident, but an open one continues. */
+export const isLabOff = ({ state }: LabView, { mark }: Verdict): boolean =>
+  mark === 'stopped' || state === 'incomplete';
 
 /**
  * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults
  * occurred, and how long each headline was shown.
- * - It opens with the first fault outside a run, and is repaired when no fault is left.
+ * - It opens with the first fault outside a run, and is repaired when no fault is left and its nodes have caught up.
  * - A repaired incident is reopened if a fault follows soon.
  * - An open incident is replaced by a new one if all its faults give way to others.
  * A fault is a node that is down, faulty links, or (kind `warning`) a problem that only a warning shows. *Aftermath* is
@@ -106,15 +111,15 @@ export class IncidentTracker {
 
     this.#accumulateHeadlineTime(now);
     const { faults, explainedWarnings } = analyseFaults(view, []);
-    // A lab that is stopped or only partly deployed opens no incident, but an open one continues.
-    const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
-    this.#forgetIncidentIfOver(faults, isLabOff);
+    const isOff = isLabOff(view, verdict);
+    this.#forgetIncidentIfOver(faults, isOff);
     // During a run, and while an incident's links are healed node by node, the faults are only intermediate states.
     // They neither start an incident nor get an entry.
     const isMidChange = isRunActive || (this.#trackLinkHealing(view, now) && this.#incident !== null);
     const startsNewIncident = !isMidChange && this.#trackAndDetectNewIncident(faults, now);
-    if (isLabOff && this.#incident === null) return null;
-    if (faults.length === 0 && !isRunActive) {
+    if (isOff && this.#incident === null) return null;
+    const isCatchingUp = view.recovering !== undefined && this.#incident?.isRepaired === false;
+    if (faults.length === 0 && !isRunActive && !isCatchingUp) {
       if (this.#incident !== null) this.#incident = { ...this.#incident, isRepaired: true };
       return null;
     }
@@ -202,9 +207,9 @@ export class IncidentTracker {
    * Forgets the incident, so that no later fault can continue it, in two cases: all its faults ended while the lab was
    * not observed, or it was repaired and the lab is now off.
    */
-  #forgetIncidentIfOver(faults: readonly IncidentFault[], isLabOff: boolean): void {
+  #forgetIncidentIfOver(faults: readonly IncidentFault[], isOff: boolean): void {
     const endedWhileUnobserved = this.#wasUnobserved && !faults.some(({ key }) => this.#lastFaultKeys.includes(key));
-    if (endedWhileUnobserved || (isLabOff && this.#incident?.isRepaired === true)) this.#incident = null;
+    if (endedWhileUnobserved || (isOff && this.#incident?.isRepaired === true)) this.#incident = null;
     this.#wasUnobserved = false;
   }
 

@@ -19,13 +19,15 @@ export function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): r
   return warnings.map((warning, index) => {
     const isCut = warning.code === 'link/cut';
     const message = warning.message.replace(/\.$/, '');
-    const shortState = isCut ? 'Links are cut' : 'Links are degraded';
-    const [smallerSide] = (isCut ? findTwoSides(lab) : null) ?? [];
+    const sides = isCut ? findTwoSides(lab) : null;
+    const describeLinks = (verb: string) => `Links ${verb} ${isCut ? 'cut' : 'degraded'}`;
     return {
       key: `links ${index}`,
       kind: 'links',
       nodes: [],
-      stateText: describeCutOff(smallerSide, lab) ?? (message.length < maxStateLength ? message : shortState),
+      stateText: describeCutOff(sides?.[0], lab, ['is', 'are']) ?? (message.length < maxStateLength ? message : describeLinks('are')),
+      pastText: describeCutOff(sides?.[0], lab, ['was', 'were']) ?? describeLinks('were'),
+      ...(sides !== null && { sides }),
       eventText: (isCut ? cutTopology : null) ?? message,
       at: findOnsetTime(change, events),
       warnings: [warning],
@@ -34,16 +36,16 @@ export function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): r
 }
 
 /** Returns the sides of a partition into two, the smaller first. Null if the lab has no cuts, or any others. */
-export function findTwoSides(lab: Pick<LabView, 'nodes' | 'networks'>): readonly (readonly string[])[] | null {
+function findTwoSides(lab: Pick<LabView, 'nodes' | 'networks'>): readonly (readonly string[])[] | null {
   const { sides, otherFaults } = buildLinkOverview(lab);
   if (sides?.groups.length !== 2 || otherFaults.some(({ loss }) => loss === 100)) return null;
   const isComplete = sides.bridges.length + sides.limitedToNetworks.length === 0;
   return isComplete ? sides.groups.toSorted((a, b) => a.length - b.length) : null;
 }
 
-function describeCutOff(side: readonly string[] | undefined, { nodes }: FaultInput): string | null {
+function describeCutOff(side: readonly string[] | undefined, { nodes }: FaultInput, verbs: [string, string]): string | null {
   if (side === undefined) return null;
-  return `${formatNodesOrZones(side, nodes)} ${plural(listWholeZones(side, nodes).length || side.length, 'is', 'are')} cut off`;
+  return `${formatNodesOrZones(side, nodes)} ${plural(listWholeZones(side, nodes).length || side.length, ...verbs)} cut off`;
 }
 
 /**

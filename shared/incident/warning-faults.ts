@@ -2,8 +2,7 @@ import type { DatabaseView } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
-import { formatNodeList } from '../text/link-summary.ts';
-import { formatList, plural } from '../text/sentences.ts';
+import { formatList } from '../text/sentences.ts';
 import { getRolePhrases } from '../verdict/role-phrases.ts';
 import { getTally } from '../verdict/quorum.ts';
 import { findOnsetTime, getEventTime } from './onset.ts';
@@ -12,23 +11,14 @@ import { isServerDownWarning } from '../verdict/warning-kinds.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 import { groupBy } from './group-by.ts';
 
-/** Whether a warning only outlasts a fault that has ended. */
-export const isRecovering = ({ recoversFrom }: Warning) => recoversFrom !== undefined;
-
-/**
- * Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. All nodes
- * that only recover from an earlier fault are one fault together.
- */
+/** Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. */
 export function buildWarningFaults(
   warnings: readonly Warning[],
   { databases }: FaultInput,
   events: readonly LabEvent[],
 ): readonly IncidentFault[] {
   const getKey = ({ node, code }: Warning) => `warning ${node ?? code}`;
-  const groups = groupBy(warnings, getKey);
-  const recoveries = groups.filter((group) => group.every(isRecovering));
-  const faults = groups
-    .filter((group) => !recoveries.includes(group))
+  return groupBy(warnings, getKey)
     .map((causes): IncidentFault => {
       const [first] = causes;
       const { node, code } = first;
@@ -45,19 +35,6 @@ export function buildWarningFaults(
         ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
       };
     });
-  return recoveries.length === 0 ? faults : [...faults, buildRecoveryFault(recoveries.flat())];
-}
-
-/** Builds the one fault of all nodes that recover. It has no time, since it is only the rest of an earlier fault. */
-function buildRecoveryFault(warnings: readonly Warning[]): IncidentFault {
-  const nodes = [...new Set(warnings.flatMap(({ node }) => node ?? []))].toSorted((a, b) =>
-    a.localeCompare(b, 'en', { numeric: true }),
-  );
-  const state = warnings.every(({ recoversFrom }) => recoversFrom === 'start')
-    ? `${plural(nodes.length, 'is', 'are')} starting`
-    : `${plural(nodes.length, 'has', 'have')} not recovered yet`;
-  const text = `${formatNodeList(nodes)} ${state}`;
-  return { key: 'recovery', kind: 'warning', nodes, stateText: text, eventText: text, at: null, warnings };
 }
 
 /** Returns when the server of a warning stopped responding, or null if the present recording does not show that. */

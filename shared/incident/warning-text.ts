@@ -80,7 +80,8 @@ export function omitTitle(warning: Warning, title: string): string {
 }
 
 /**
- * Removes the last sentence of some advice if it only repeats a button: its label, and its command.
+ * Removes the last sentence of some advice if it only repeats a button: its label, with or without the node, and its
+ * command.
  */
 export function omitButtonAdvice(fix: string, command: string, label: string): string {
   const advice = fix.replace(/\.$/, '');
@@ -88,5 +89,6 @@ export function omitButtonAdvice(fix: string, command: string, label: string): s
   if (!advice.endsWith(ending)) return advice === `\`${command}\`` ? '' : fix;
   const sentences = `${advice.slice(0, -ending.length)}.`.split(/(?<=\.) /);
   // Any other introduction, such as "To keep its data", need not be a sentence without the command.
-  return sentences.at(-1) === `${label.replace(/…$/, '')}.` ? sentences.slice(0, -1).join(' ') : fix;
+  const labels = [label.replace(/…$/, ''), label.replace(/ on \S+$/, '')];
+  return labels.some((one) => sentences.at(-1) === `${one}.`) ? sentences.slice(0, -1).join(' ') : fix;
 }

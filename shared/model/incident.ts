@@ -13,6 +13,24 @@ import * as v from 'valibot';
 export const writeEffects = ['split', 'stopped', 'some', 'no-effect', 'election', 'possible', 'unknown'] as const;
 export type WriteEffect = (typeof writeEffects)[number];
 
+/** What the client of Keep writing has suffered in an incident. */
+const clientOutcome = v.object({
+  /** When Keep writing was last switched on. */
+  sessionAt: v.number(),
+  /** The difference between that session's count of lost writes and `lost`. */
+  lostBefore: v.number(),
+  /** The periods without an acknowledged write, oldest first. `to` is null while one lasts. */
+  outages: v.array(v.object({ from: v.number(), to: v.nullable(v.number()) })),
+  /** The nodes whose client has failed while the client on another side of a partition could write. */
+  failedOn: v.array(v.string()),
+  lost: v.number(),
+  /** Null while the writes are not checked, so that more may be lost. */
+  atRisk: v.nullable(v.number()),
+  /** Whether the client was off or waiting for a part of the incident. */
+  isPartial: v.boolean(),
+});
+export type ClientOutcome = v.InferOutput<typeof clientOutcome>;
+
 /** The stored record of an incident: a period in which a lab had faults, as far as the app has observed it. */
 export const storedIncident = v.object({
   lab: v.string(),

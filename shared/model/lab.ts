@@ -45,6 +45,8 @@ export interface RecoveringNode {
   readonly from: RecoveryCause;
   /** When its fault ended. */
   readonly since: Millis;
+  /** When it no longer explains any warning. */
+  readonly until: Millis;
 }
 
 /** The state of a lab at one moment. `inspect --json` prints it, and the lab screen shows it. */

@@ -87,6 +87,9 @@ export interface WritePause {
   readonly to: Millis | null;
 }
 
+/** Returns how long an outage has lasted: from the last acknowledged write to the next one, or until `now`. */
+export const measureOutage = ({ from, to }: WritePause, now: Millis): number => Math.max(0, (to ?? now) - from);
+
 /**
  * Consecutive writes with the same outcome. An `at-risk` or `lost` span overlaps the `acknowledged` span of the same
  * writes.
@@ -167,7 +170,7 @@ export function toStoredWriting(lab: string, view: WritingView, now: Millis): St
   const { startedAt, endedAt, acknowledged, failed, atRisk, lost, unchecked, lastPause, problem } = view;
   const until = endedAt ?? now;
   const isPauseOngoing = lastPause !== null && lastPause.to === null;
-  const longestPause = isPauseOngoing ? Math.max(until - lastPause.from, view.longestPause ?? 0) : view.longestPause;
+  const longestPause = isPauseOngoing ? Math.max(measureOutage(lastPause, until), view.longestPause ?? 0) : view.longestPause;
   const counts = { acknowledged, failed, atRisk, lost, unchecked };
   const sleep = view.asleepMs === undefined ? {} : { asleepMs: view.asleepMs };
   return { lab, at: startedAt, until, ...sleep, hasEnded: endedAt !== null, ...counts, longestPause, problem };

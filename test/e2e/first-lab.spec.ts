@@ -1,4 +1,5 @@
 import { expect, test, useApp } from './app.ts';
+import { expectOneStory, recordCard } from './card-record.ts';
 import { inNode, objectsOf } from './docker.ts';
 import { currentStep } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
@@ -23,6 +24,7 @@ test('the first lab of the README is deployed, used in a shell, broken, repaired
 
   const leader = await leaderOf(app.client, name, 'nb');
   const others = ['node-1', 'node-2', 'node-3'].filter((node) => node !== leader);
+  await recordCard(page);
   await lab.agree(await lab.breakNode(leader, 'Kill'));
   await expect(lab.node(leader)).toHaveAccessibleName(new RegExp(`^${leader}, killed`));
   // MicroOVN's election timer is 16 s, and a split vote takes another.
@@ -32,13 +34,20 @@ test('the first lab of the README is deployed, used in a shell, broken, repaired
   await expect(lab.verdict).toHaveText('Cannot lose another node', { timeout: 60_000 });
   await lab.dock.getByRole('tab', { name: 'Recorder' }).click();
   await expect(lab.recorder).toContainText(`${leader} killed`);
-  await expect(lab.incident).toContainText(`${leader} is down; failover took`);
+  await expect(lab.incident).toContainText(`${leader} is down`);
   await inNode(name, others[0] ?? '', 'microovn.ovn-nbctl', '--timeout=30', 'ls-add', 'meanwhile');
 
+  const repairedAt = Date.now();
   await lab.incident.getByRole('button', { name: `Start ${leader}` }).click();
+  await expect(lab.incident.getByRole('status')).toContainText('Recovered', { timeout: 90_000 });
   await lab.ready();
   await app.expectTunnels(name);
   expect(await inNode(name, leader, 'microovn.ovn-nbctl', '--timeout=30', 'ls-list')).toContain('meanwhile');
+  await page.keyboard.press('Escape');
+  await expect(lab.incident).toContainText(new RegExp(`You killed ${leader}.*You started ${leader}`, 's'));
+  await expectOneStory(page, { repairedAt, repairs: new RegExp(`^Start ${leader}$`) });
+  await lab.incident.getByRole('button', { name: 'Dismiss' }).click();
+  await expect(lab.incident).toHaveCount(0);
 
   await lab.ofLab('Destroy…');
   await lab.agree(page.getByRole('dialog', { name: `Destroy ${name}?` }));

@@ -33,11 +33,7 @@ test('two faults are one story with one button, and what follows from them is fo
   const server = await openView(page, broken());
   const { incident } = new LabPage(page);
   await expect(incident.getByRole('heading', { level: 2 })).toHaveText('2 faults at once');
-  await expect(incident.locator('ol li')).toHaveText([
-    /1\s*node-1 was killed/,
-    /2\s*The disk of node-3 is full/,
-    /Now/,
-  ]);
+  await expect(incident.locator('ol li')).toHaveText([/1\s*node-1 was killed/, /2\s*The disk of node-3 is full/]);
   await expect(incident.getByRole('blockquote')).toHaveText(quote.text);
   await expect(incident).toContainText('Writes can stop if node-2 or node-3 fails.');
   await expect(page.locator('.primary')).toHaveText(['Start node-1']);
@@ -45,6 +41,7 @@ test('two faults are one story with one button, and what follows from them is fo
   await incident.getByText('Warnings that follow from this').click();
   await expect(incident.getByText('no heartbeat')).toBeVisible();
   server.push(labView(healthy));
+  await incident.getByRole('button', { name: 'Dismiss' }).click();
   await expect(incident).toHaveCount(0);
   expect(server.complaints).toEqual([]);
 });
@@ -53,7 +50,7 @@ for (const nodes of [3, 50])
   test(`the incident stays open beside a terminal of 16 rows: ${nodes} nodes`, async ({ page }) => {
     await openView(page, broken(nodes));
     const lab = new LabPage(page);
-    await expect(lab.incident).toContainText('What happened');
+    await expect(lab.incident).toContainText('node-1 was killed');
     expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
     const shell = await lab.openShell('node-2');
     await expect(lab.side).toHaveCount(0);
@@ -206,7 +203,7 @@ test('a wipe is told as what the user did, and neither its warning nor its repai
   };
   const view = { ...labView(healthy), warnings: [crash, { ...crash, database: 'nb' }] };
   const incident = await openAfter(page, view, { act: { verb: 'wipe', nodes: ['node-3'] } });
-  await expect(incident).toContainText(/What you did.*You wiped the data of node-3.*An empty node takes its place/s);
+  await expect(incident).toContainText(/You wiped the data of node-3.*An empty node takes its place/s);
   const text = await incident.innerText();
   for (const phrase of ['keeps crashing', 'Replace node-3', 'lost its data', quote.text])
     expect(text.split(phrase), phrase).toHaveLength(2);

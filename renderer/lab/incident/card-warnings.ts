@@ -1,12 +1,11 @@
-import type { AttributedFault } from '../../../shared/incident/acts.ts';
 import type { FaultAnalysis } from '../../../shared/incident/faults.ts';
+import type { StoryFault } from '../../../shared/incident/story-faults.ts';
 import { omitButtonAdvice, omitTitle } from '../../../shared/incident/warning-text.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { omitKeys } from '../../../shared/omit-keys.ts';
 import { explainsAbsence } from '../../../shared/verdict/warning-kinds.ts';
 import type { RepairOption } from '../actions/repair.ts';
-import { labWords } from '../words.ts';
 import { getQuoteKind } from './quote-text.ts';
 import type { TimelineRow } from './timeline.ts';
 
@@ -23,8 +22,9 @@ export interface CardWarnings {
 }
 
 interface CardContent extends Pick<FaultAnalysis, 'explainedWarnings' | 'notes'> {
-  readonly faults: readonly AttributedFault[];
+  readonly faults: readonly StoryFault[];
   readonly title: string;
+  readonly subtitle: string | null;
   readonly rows: readonly TimelineRow[];
   readonly safeRepairs: readonly RepairOption[];
   readonly riskyRepairs: readonly RepairOption[];
@@ -32,14 +32,16 @@ interface CardContent extends Pick<FaultAnalysis, 'explainedWarnings' | 'notes'>
 
 /** Distributes the warnings over the card, so that no message, advice or quote appears twice. */
 export function placeWarnings({
-  faults,
+  faults: allFaults,
   explainedWarnings,
   notes,
   title,
+  subtitle,
   rows,
   safeRepairs,
   riskyRepairs,
 }: CardContent): CardWarnings {
+  const faults = allFaults.filter(({ endedAt }) => endedAt === undefined);
   const said = new Set<string>();
   const quotes: Quote[] = [];
   const sayOnce = (text: string) => {
@@ -49,7 +51,7 @@ export function placeWarnings({
   };
   const trim = (warning: Warning): readonly Warning[] => {
     const { fix: advice = '', quote } = warning;
-    const message = sayOnce(omitTitle(warning, title));
+    const message = sayOnce(omitTitle(warning, subtitle ?? title));
     const fix = sayOnce(
       [...safeRepairs, ...riskyRepairs].reduce(
         (text, repair) => omitButtonAdvice(text, repair.id, repair.title),
@@ -72,7 +74,7 @@ export function placeWarnings({
     rows: rows.map((row) => {
       if (row.warnings === undefined) return row;
       const warnings = row.warnings.flatMap(trim);
-      return { ...row, warnings, text: warnings.length === 0 ? labWords.incident.nothingMore : '' };
+      return { ...row, warnings, text: warnings.length === 0 ? row.text : '' };
     }),
     reasons: [...causes.flatMap(({ warnings }) => warnings), ...absences].flatMap(trim),
     effects: [...explainedWarnings, ...linkQuotes].flatMap(trim),

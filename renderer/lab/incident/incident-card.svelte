@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Warning } from '../../../shared/model/warning.ts';
   import { splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
+  import Button from '../../parts/button.svelte';
   import Fold from '../../parts/fold.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -8,6 +9,7 @@
   import { placeWarnings } from './card-warnings.ts';
   import IncidentEvidence from './incident-evidence.svelte';
   import IncidentHead from './incident-head.svelte';
+  import IncidentNow from './incident-now.svelte';
   import IncidentRepairs from './incident-repairs.svelte';
   import { getIncident, type IncidentCardModel } from './incident-state.svelte.ts';
   import { describePresent } from './present.ts';
@@ -17,7 +19,7 @@
 
   /**
    * The panel beside the canvas that tells an incident: its timeline, the reasons for the present state, the evidence,
-   * and the repairs. A *notice* about an interruption, such as sleep, comes before everything else.
+   * "Now", and the repairs. A *notice* about an interruption, such as sleep, comes before everything else.
    */
   interface Props {
     incident: IncidentCardModel;
@@ -29,6 +31,7 @@
   const words = labWords.incident;
   const keepWriting = getWriting();
   const { faults } = $derived(incident);
+  const isRecovered = $derived(incident.story?.phase === 'recovered');
   /** Without faults, the notice's first sentence is already the card's title. */
   const notice = $derived(
     incident.notice === null || faults.length > 0
@@ -59,15 +62,15 @@
         <div class="story">
           {#if notice !== null}<WarningText warning={notice} {commandsWithButton} />{/if}
           {#if faults.length === 0}{@render list(notes)}
-          {:else if lab.view !== null}
-            <Timeline {rows} present={describePresent(lab.view, incident, writing)} {commandsWithButton} />
+          {:else}
+            <Timeline {rows} {commandsWithButton} />
           {/if}
           {#if reasons.length > 0}
             <h3>{words.diagnosis}</h3>
             {@render list(reasons)}
           {/if}
           <IncidentEvidence
-            evidence={lab.view?.evidence ?? []}
+            evidence={isRecovered ? [] : (lab.view?.evidence ?? [])}
             {quotes}
             {isExplained}
             isInjected={faults.length > 0 && faults.every(({ kind, act }) => kind !== 'warning' && act !== undefined)}
@@ -79,7 +82,15 @@
         </div>
       </ScrollPart>
     </div>
-    {#if commandsWithButton.length > 0 || incident.ledBy === 'trial'}
+    {#if faults.length > 0 && lab.view !== null}
+      <IncidentNow present={describePresent(lab.view, incident, writing, lab.shownTime)} />
+    {/if}
+    {#if isRecovered}
+      <div class="end">
+        <Button onclick={() => incidentState.dismiss()}>{words.dismiss}</Button>
+        <p class="sub t12">{words.staysInResults}</p>
+      </div>
+    {:else if commandsWithButton.length > 0 || incident.ledBy === 'trial'}
       <div class="lower"><ScrollPart label={words.repairSection}><IncidentRepairs {incident} /></ScrollPart></div>
     {/if}
   {/if}
@@ -102,6 +113,14 @@
   .lower {
     flex: none;
     max-height: 60%;
+  }
+  .end {
+    display: grid;
+    flex: none;
+    gap: 8px;
+    padding: 12px 16px;
+    border-top: 1px solid var(--line);
+    text-align: center;
   }
   .story {
     padding: 0 16px 8px;

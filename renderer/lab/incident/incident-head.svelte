@@ -2,6 +2,7 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
   import { tick } from 'svelte';
+  import { formatTimeOfDay } from '../../lib/format.ts';
   import Button from '../../parts/button.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
@@ -9,8 +10,8 @@
   import RepairButton from './repair-button.svelte';
 
   /**
-   * The header of the incident card: the title, the button that folds the card and, while it is folded, the recommended
-   * repair.
+   * The header of the incident card: the title, how far the recovery is, the button that folds the card and, while it
+   * is folded, the main button.
    */
   interface Props {
     incident: IncidentCardModel;
@@ -21,7 +22,7 @@
 
   const incidentState = getIncident();
   const words = labWords.incident;
-  const recommendedRepair = $derived(incident.mainRepair);
+  const { mainRepair: recommendedRepair, story } = $derived(incident);
 
   /**
    * Folds or unfolds the card. That can move it between the canvas and the side column, so the focus is restored
@@ -45,6 +46,19 @@
   >
     <Unbroken text={incident.title} />
   </h2>
+  {#if story?.phase === 'recovered' || story?.phase === 'recovering'}
+    {@const isRecovered = story.phase === 'recovered'}
+    {@const time = formatTimeOfDay((isRecovered ? story.healthyAt : story.repairedAt) ?? story.startedAt)}
+    <p class="status sub t12" role="status">
+      <b class={story.phase}>{words[story.phase]}</b>
+      {#if !isSingleLine}{isRecovered ? words.at(time) : words.since(time)}{/if}
+    </p>
+    {#if isRecovered && incidentState.isFolded}
+      <div class="repair"><Button small={isSingleLine} onclick={() => incidentState.dismiss()}>{words.dismiss}</Button></div>
+    {/if}
+  {:else if incident.subtitle !== null && !isSingleLine}
+    <p class="status sub t12"><Unbroken text={incident.subtitle} /></p>
+  {/if}
   {#if incidentState.isFolded && recommendedRepair !== undefined}
     <div class="repair" role="group" aria-label={words.repairs}>
       <RepairButton repair={recommendedRepair} isPrimary small={isSingleLine} />
@@ -79,17 +93,34 @@
     padding-top: 2px;
     overflow-wrap: anywhere;
   }
+  .head > :global(#incident-toggle) {
+    grid-area: 1 / 2;
+  }
+  .status {
+    grid-column: 1 / -1;
+    margin-top: -8px;
+  }
+  .line .status {
+    flex: none;
+    margin: 0;
+  }
+  .recovering {
+    color: var(--accent);
+  }
+  .recovered {
+    color: var(--ok);
+  }
   .opens {
     cursor: pointer;
   }
   .repair {
     display: grid;
-    grid-area: 2 / 1 / auto / -1;
+    grid-column: 1 / -1;
     grid-template-columns: minmax(0, 1fr);
     margin-right: 6px;
   }
   code {
-    grid-area: 3 / 1 / auto / -1;
+    grid-column: 1 / -1;
     line-height: 16px;
     overflow-wrap: anywhere;
   }

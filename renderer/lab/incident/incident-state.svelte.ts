@@ -1,20 +1,26 @@
 import { createContext } from 'svelte';
-import { attributeFaults, isTrialKind, listUserActs, type AttributedFault } from '../../../shared/incident/acts.ts';
-import { analyseFaults, formatFaultsTitle, type FaultAnalysis } from '../../../shared/incident/faults.ts';
+import { attributeFaults, isTrialKind, listUserActs } from '../../../shared/incident/acts.ts';
+import { analyseFaults, type FaultAnalysis } from '../../../shared/incident/faults.ts';
 import { getEventTime } from '../../../shared/incident/onset.ts';
-import { formatWarningTitle } from '../../../shared/incident/warning-text.ts';
+import type { StoryFault } from '../../../shared/incident/story-faults.ts';
+import { advanceStory, getEnd, type Story } from '../../../shared/incident/story.ts';
 import type { HistoryEntry } from '../../../shared/model/history.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { WritePause, WritingView } from '../../../shared/model/writing.ts';
+import type { WritingView } from '../../../shared/model/writing.ts';
+import { findInterruption } from '../../../shared/verdict/interruption.ts';
 import { isLayoutWarning } from '../../../shared/verdict/warning-kinds.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
 import type { RepairOption } from '../actions/repair.ts';
 import type { LabState } from '../lab-state.svelte.ts';
-import { splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
 import { labWords } from '../words.ts';
+import { buildCardTitle, type CardTitle } from './card-title.ts';
+import { listFailoverWaits, type FailoverWait } from './running-timer.ts';
 import { buildIncidentTimeline, type TimelineRow } from './timeline.ts';
+
+/** The story of each lab, which outlasts a visit to another screen. */
+const storyByLab = new Map<string, Story | null>();
 
 const words = labWords.incident;
 
@@ -28,9 +34,12 @@ interface IncidentSurroundings {
 }
 
 /** The content of the incident card: the faults, their timeline, and the repairs. */
-export interface IncidentCardModel extends FaultAnalysis {
-  readonly faults: readonly AttributedFault[];
-  readonly title: string;
+export interface IncidentCardModel extends FaultAnalysis, CardTitle {
+  /** In a story, these include the faults that have ended. */
+  readonly faults: readonly StoryFault[];
+  /** Null for a past view, a notice, and the faults of a trial or another run. */
+  readonly story: Story | null;
+  readonly waits: readonly FailoverWait[];
   readonly verdict: Verdict;
   readonly rows: readonly TimelineRow[];
   /** What is in charge of the lab's faults, so that the card must not invite a repair. */
@@ -42,7 +51,7 @@ export interface IncidentCardModel extends FaultAnalysis {
   readonly riskyRepairs: readonly RepairOption[];
 }
 
-/** Derives the incident (what is wrong) from the displayed view of a lab, and tracks whether its card is folded. */
+/** Follows a lab's incident from its first fault to its recovery, and tracks whether its card is folded. */
 export class IncidentState {
   /**
    * The user's choice to fold or unfold the card. It only applies while the screen is as crowded, or as uncrowded, as
@@ -54,43 +63,71 @@ export class IncidentState {
 
   readonly #liveAnalysis = $derived.by(() => this.#analyse(this.lab.liveView, Infinity));
 
-  /** The current incident, or null if nothing is wrong or a challenge conceals it. */
+  #dismissedStoryAt = $state<number | null>(null);
+
+  readonly #story = $derived.by(() => {
+    const { liveView: view, name } = this.lab;
+    const stored = storyByLab.get(name) ?? null;
+    const previous = stored?.startedAt === this.#dismissedStoryAt ? null : stored;
+    if (view === null) return null;
+    const analysis = this.#liveAnalysis;
+    const now = previous?.phase === 'recovering' ? Math.max(view.at, this.lab.presentTime) : view.at;
+    const writing = this.surroundings.getWriting();
+    const next = analysis && advanceStory(previous, { ...analysis, view, writing, now });
+    // An equal story keeps its identity, so that not every write rebuilds the card.
+    const story = JSON.stringify(next) === JSON.stringify(previous) ? previous : next;
+    storyByLab.set(name, story);
+    return story;
+  });
+
+  /** The current incident, or null if there is nothing to tell or a challenge conceals it. */
   readonly incident = $derived.by((): IncidentCardModel | null => {
     const { view, pastViews, recipe } = this.lab;
     const isLive = pastViews.shownTime === null;
+    const liveStory = this.#story;
     const analysis = isLive ? this.#liveAnalysis : this.#analyse(view, pastViews.requestedTime ?? 0);
     if (view === null || analysis === null) return null;
-    const { faults, notes, notice, verdict, acts } = analysis;
+    const { notes, notice, verdict, acts, events } = analysis;
+    const isOutdated = liveStory?.phase === 'recovered' && findInterruption(view) !== null;
+    const story = isLive && !isOutdated ? liveStory : null;
+    const faults = story?.faults ?? analysis.faults;
     const trial = acts
       .filter(({ endedAt }) => endedAt === Infinity)
       .map(({ verb }) => verb)
       .find(isTrialKind);
-    const repairs = isLive && trial === undefined ? this.repairTasks.listIncidentRepairs(verdict) : [];
+    const isRepaired = story !== null && story.phase !== 'fault';
+    const repairs = isLive && trial === undefined && !isRepaired ? this.repairTasks.listIncidentRepairs(verdict) : [];
     if (faults.length + notes.length === 0 && notice === null && (verdict.healthy || repairs.length === 0)) return null;
-    const writePauses = isLive ? (JSON.parse(this.#writePausesJson) as readonly WritePause[]) : [];
     const writtenDatabase = recipe?.drills?.database;
-    const { rows, failoverMs } = buildIncidentTimeline({ ...analysis, lab: view, writtenDatabase, writePauses });
+    const end = story === null ? Infinity : getEnd(story);
+    const rows = buildIncidentTimeline({
+      lab: view,
+      faults,
+      acts: acts.filter(({ at }) => at <= end),
+      events: events.filter((event) => getEventTime(event) <= end),
+      writtenDatabase,
+      writePauses: story?.client?.outages ?? [],
+    });
     // A repair's `riskWarning` describes the data that it loses.
     const safeRepairs = repairs.filter(({ riskWarning }) => riskWarning === null);
-    const lesson = faults.length > 0 && this.surroundings.isInWalkthrough() ? 'walkthrough' : null;
+    const lesson = analysis.faults.length > 0 && this.surroundings.isInWalkthrough() ? 'walkthrough' : null;
+    const title = buildCardTitle(view, analysis, story, () => this.lab.presentTime);
     return {
       ...analysis,
+      ...(trial === undefined || isRepaired ? title : { title: words.trialTitle(trial), subtitle: null }),
+      faults,
+      story,
       rows,
-      title: trial === undefined ? formatTitle(analysis, view, failoverMs) : words.trialTitle(trial),
-      ledBy: trial === undefined ? lesson : 'trial',
+      waits: listFailoverWaits(view, analysis.faults, events, writtenDatabase),
+      ledBy: trial === undefined || isRepaired ? lesson : 'trial',
       mainRepair: lesson === null ? safeRepairs[0] : undefined,
       safeRepairs,
       riskyRepairs: repairs.filter(({ riskWarning }) => riskWarning !== null),
     };
   });
 
-  /** The outages of Keep writing. JSON compares by value, so that not every write rebuilds the card. */
-  readonly #writePausesJson = $derived.by(() => {
-    const { earlierPauses = [], lastPause = null, endedAt = null } = this.surroundings.getWriting() ?? {};
-    // A client that was switched off during an outage has not seen its end.
-    const isLastKnown = lastPause !== null && (endedAt === null || lastPause.to !== null);
-    return JSON.stringify(isLastKnown ? [...earlierPauses, lastPause] : earlierPauses);
-  });
+  readonly #startedStoryAt = $derived.by(() => this.#story?.startedAt ?? null);
+  readonly #hasIncident = $derived(this.incident !== null);
 
   constructor(
     private readonly lab: LabState,
@@ -114,51 +151,47 @@ export class IncidentState {
     return { ...analysis, verdict, events, acts, faults: attributeFaults(view, analysis.faults, acts, events) };
   }
 
-  /** When the oldest present fault began, even while a past view is shown. Null if none has a known beginning. */
+  /** When the incident's first fault began, even while a past view is shown. Null if that is not known. */
   get startedAt(): number | null {
-    return this.#liveAnalysis?.faults[0]?.at ?? null;
+    return (this.#story ?? this.#liveAnalysis)?.faults[0]?.at ?? null;
   }
 
   /**
-   * Whether only the card's title and repair button are shown. By default it is folded if the screen is crowded or the
-   * lab is healthy.
+   * Whether only the card's title and repair button are shown. By default it is folded if the screen is crowded, or
+   * a healthy lab only has a notice.
    */
   get isFolded(): boolean {
     const isCrowded = this.surroundings.isCrowded();
     if (this.#foldChoice?.wasCrowded === isCrowded) return this.#foldChoice.isFolded;
-    return isCrowded || this.incident?.verdict.healthy === true;
+    return isCrowded || (this.incident?.story === null && this.incident.verdict.healthy);
   }
 
   setFolded(isFolded: boolean): void {
     this.#foldChoice = { isFolded, wasCrowded: this.surroundings.isCrowded() };
   }
 
-  /** Returns the number of a node's fault, counted from 1, or null if it has none. */
+  /** Closes the card of an incident from which the lab has recovered. */
+  dismiss(): void {
+    this.#dismissedStoryAt = this.#story?.startedAt ?? null;
+  }
+
+  /** Returns the number of a node's present fault, counted from 1, or null if it has none. */
   findFaultNumber(node: string): number | null {
-    const index = this.incident?.faults.findIndex(({ nodes }) => nodes.includes(node)) ?? -1;
+    const index =
+      this.incident?.faults.findIndex(
+        ({ nodes, returned = [], endedAt }) =>
+          endedAt === undefined && nodes.includes(node) && !returned.includes(node),
+      ) ?? -1;
     return index < 0 ? null : index + 1;
   }
 
   /**
-   * Forgets the user's choice when the incident ends, so that the next incident starts with the default. Call it in an
-   * `$effect`.
+   * Forgets the user's choice when the incident ends or another begins, so that each starts with the default. Call it
+   * in an `$effect`.
    */
   readonly resetFoldChoiceAfterIncident = (): void => {
-    if (this.incident === null) this.#foldChoice = null;
+    if (this.#startedStoryAt !== null || !this.#hasIncident) this.#foldChoice = null;
   };
-}
-
-function formatTitle(
-  { faults, notice, notes: [note], verdict }: Pick<IncidentCardModel, 'faults' | 'notice' | 'notes' | 'verdict'>,
-  { nodes }: LabView,
-  failoverMs: number | null,
-): string {
-  const state = formatFaultsTitle(faults, nodes);
-  // The title of a warning is a sentence of its own, which the card then leaves out of the warning.
-  if (failoverMs !== null && faults[0]?.kind !== 'warning') return words.titleWithFailover(state, failoverMs);
-  if (faults.length > 0) return state;
-  if (notice !== null) return splitInterruptionMessage(notice).title;
-  return note !== undefined && verdict.healthy ? formatWarningTitle(note) : verdict.text;
 }
 
 /** The Svelte context with the incident state. lab.svelte sets it, and its descendants call `getIncident()`. */

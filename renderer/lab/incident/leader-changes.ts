@@ -22,7 +22,7 @@ export function listLeaderChanges(input: StoryInput, since: Millis): readonly Re
     .flatMap((database) => listLeadership(database, input.events))
     .filter((change) => change.at >= since && change.previous !== undefined && !isOfDisconnectedNode(change, input))
     .map((change) => dateByFirstWrite(change, input));
-  return groupSimultaneous(changes, databases).map(({ first, last, changed }): Reaction => {
+  return groupSimultaneous(changes, databases).map(({ group, first, last, changed }): Reaction => {
     if (first.leader == null) {
       const text = words.lostLeader(
         changed.map(({ short }) => short),
@@ -33,7 +33,7 @@ export function listLeaderChanges(input: StoryInput, since: Millis): readonly Re
     const isSameLeader = [first, last].every(({ leader, previous }) => leader === previous);
     const text = words.became(first.leader, formatLeadingRoles(changed, databases), isSameLeader);
     const icon = hasElections(first.database) ? 'leader' : 'active';
-    return { kind: 'takeover', text, at: last.at, icon, takeover: last };
+    return { kind: 'takeover', text, at: last.at, icon, takeovers: group };
   });
 }
 
@@ -58,9 +58,10 @@ export function listSecondPrimaries({ lab, faults, events }: StoryInput, since: 
 }
 
 /** A disconnected node can make itself the leader of a cluster of one, as in Corosync. That is no takeover. */
-const isOfDisconnectedNode = ({ leader, at }: LeadershipReport, { lab, events }: StoryInput): boolean =>
-  lab.nodes.some(({ name, cut }) => name === leader && cut) &&
-  events.some((event) => event.action === 'cut' && event.actor_name === leader && getEventTime(event) <= at);
+const isOfDisconnectedNode = ({ leader, at }: LeadershipReport, { events }: StoryInput): boolean =>
+  events.findLast(
+    (event) => ['cut', 'restore'].includes(event.action) && event.actor_name === leader && getEventTime(event) <= at,
+  )?.action === 'cut';
 
 /** A client can notice a new leader before the next poll does. The takeover was then just before its first write. */
 function dateByFirstWrite(change: LeadershipReport, { writePauses, writtenDatabase }: StoryInput): LeadershipReport {
@@ -85,6 +86,7 @@ function groupSimultaneous(reports: readonly LeadershipReport[], databases: read
     else group.push(report);
   }
   return groups.map((group) => ({
+    group,
     first: group[0],
     last: group.at(-1) ?? group[0],
     changed: databases.filter((one) => group.some(({ database }) => database === one)),

@@ -14,7 +14,7 @@ it.each([
   ['2 faults at once', message],
 ])('states a split once under the title %s', (title, faultText) => {
   const view = buildViewWithLinkFaults([activeBackup(['active', 'active'])], [], { warnings: [split] });
-  expect(describePresent(view, { verdict: computeVerdict(view, view.at), title }, null)).toEqual({
+  expect(describePresent(view, { verdict: computeVerdict(view, view.at), title, story: null, waits: [] }, null, view.at)).toEqual({
     mark: 'danger',
     text: 'Writes to one active copy do not reach the other',
     risks: [],

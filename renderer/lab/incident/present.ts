@@ -1,39 +1,70 @@
 import { describeSplitEffect, listIncidentRisks } from '../../../shared/incident/risks.ts';
+import type { Story } from '../../../shared/incident/story.ts';
 import { getWriteEffect, listNodesCutFromLeader } from '../../../shared/incident/write-effect.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { WritingView } from '../../../shared/model/writing.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { findInterruption } from '../../../shared/verdict/interruption.ts';
 import type { StatusMark, Verdict } from '../../../shared/verdict/verdict-types.ts';
+import { isClientWarning } from '../../../shared/verdict/warning-kinds.ts';
 import { labWords } from '../words.ts';
 import { buildRiskLines, type RiskLine } from './risk-lines.ts';
+import { findRecoveryTimer, type FailoverWait, type RunningTimer } from './running-timer.ts';
 
 const words = labWords.incident;
 
-/** The last row of the incident card's timeline: whether clients can write now, and what is at risk. */
+/** "Now" in the incident card: whether clients can write, what the lab waits for, and what is at risk. */
 export interface PresentState {
   readonly mark: StatusMark;
   readonly text: string;
   readonly risks: readonly RiskLine[];
+  readonly timer?: RunningTimer | undefined;
 }
 
-/** Describes the present state of a lab with a fault. @param writing null if Keep writing is off */
-export function describePresent(
-  view: LabView,
-  { verdict, title }: { readonly verdict: Verdict; readonly title: string },
-  writing: WritingView | null,
-): PresentState {
-  const isInterrupted = findInterruption(view) !== null;
-  const risks = buildRiskLines(isInterrupted ? [] : listIncidentRisks(view, verdict), writing);
-  const state = {
-    mark: verdict.mark,
-    text: verdict.text === title && verdict.detail !== '' ? verdict.detail : verdict.text,
-    risks,
-  };
-  const splitEffect = isInterrupted || getWriteEffect(view) !== 'split' ? null : describeSplitEffect(view);
-  if (splitEffect !== null) return { ...state, text: splitEffect };
-  if (isInterrupted || !['ok', 'warn'].includes(verdict.mark) || getWriteEffect(view) !== 'possible') return state;
+interface CardState {
+  readonly verdict: Verdict;
+  readonly title: string;
+  readonly story: Story | null;
+  readonly waits: readonly FailoverWait[];
+}
+
+/** Describes the present state of a lab with an incident. @param writing null if Keep writing is off */
+export function describePresent(view: LabView, card: CardState, writing: WritingView | null, now: Millis): PresentState {
+  const { verdict, story, waits } = card;
+  const listLines = (stateRisks: readonly string[]) => buildRiskLines(stateRisks, writing, story?.client?.lost);
+  const text = describeWrites(view, card, writing);
+  const state = { mark: verdict.mark, text, risks: listLines([]) };
+  if (findInterruption(view) !== null) return state;
+  if (story?.phase === 'recovered') return verdict.healthy ? { ...state, mark: 'ok', text: words.recovered } : state;
+  const nodes = (view.recovering ?? []).map(({ node }) => node);
+  const catchingUp = nodes.length === 0 ? null : words.catchingUp(formatNodeList(nodes), nodes.length);
+  if (story?.phase === 'recovering') {
+    const isIdle = view.runId === null && verdict.mark !== 'danger';
+    return {
+      mark: 'run',
+      text: catchingUp ?? (story.healthyAt === null ? words.awaitingHealth : words.confirmingHealth),
+      risks: [{ mark: 'run', text: isIdle ? `${text}. ${words.nothingToDo}` : `${text}.` }, ...state.risks],
+      timer: findRecoveryTimer(view),
+    };
+  }
+  const risks = listLines([...(catchingUp === null ? [] : [`${catchingUp}.`]), ...listIncidentRisks(view, verdict)]);
+  const wait = waits.find(({ timer }) => now < timer.startedAt + timer.ms);
+  return wait === undefined ? { ...state, risks } : { ...wait, mark: 'run', risks };
+}
+
+/** Says whether clients can write, and names the nodes through which they cannot. */
+function describeWrites(view: LabView, { verdict, title }: CardState, writing: WritingView | null): string {
+  const headline = verdict.text === title && verdict.detail !== '' ? verdict.detail : verdict.text;
+  if (findInterruption(view) !== null) return headline;
+  const effect = getWriteEffect(view);
+  if (effect === 'split') return describeSplitEffect(view) ?? headline;
+  const isPossible = effect === 'possible' && ['ok', 'warn'].includes(verdict.mark);
+  if (!isPossible && effect !== 'some') return headline;
   const cutOffNodes = listNodesCutFromLeader(view);
-  if (cutOffNodes.length > 0) return { ...state, text: words.cannotWriteFrom(formatNodeList(cutOffNodes)) };
-  return { ...state, text: writing?.lastPause?.to === null ? words.clientStillFails : words.acceptsWrites };
+  if (cutOffNodes.length > 0) return words.cannotWriteFrom(formatNodeList(cutOffNodes));
+  const refusing = [...new Set(view.warnings.filter(isClientWarning).flatMap(({ node }) => node ?? []))];
+  if (refusing.length > 0) return words.cannotWriteThrough(formatNodeList(refusing));
+  if (!isPossible) return headline;
+  return writing?.lastPause?.to === null ? words.clientStillFails : words.acceptsWrites;
 }

@@ -1,4 +1,5 @@
 import type { Millis } from '../../../shared/model/observed.ts';
+import type { WritePause } from '../../../shared/model/writing.ts';
 import type { LeadershipReport } from './leadership.ts';
 
 /** The kinds of reaction. If the card has no room for all, it leaves out the last kinds first. */
@@ -10,6 +11,8 @@ export interface Reaction {
   readonly text: string;
   readonly at: Millis;
   readonly icon: 'leader' | 'active' | 'ok' | 'danger' | 'dot';
-  /** For a takeover: that of its slowest database. */
-  readonly takeover?: LeadershipReport;
+  /** For a takeover: that of each database. */
+  readonly takeovers?: readonly LeadershipReport[];
+  /** For the stop and the resumption of writes. */
+  readonly outage?: WritePause;
 }

@@ -1,3 +1,4 @@
+import { findLongestOutage } from '../../../shared/incident/client-outcome.ts';
 import { changeSettleMs, getEventTime } from '../../../shared/incident/onset.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { findFencer } from '../../../shared/model/fencing.ts';
@@ -28,16 +29,16 @@ export function listReactions(input: StoryInput, since: Millis): readonly Reacti
     .toSorted((a, b) => a.at - b.at);
 }
 
-/** Tells the longest outage that has ended, so that a later blip does not replace it, and one that still lasts. */
-function listWriteChanges({ writePauses }: StoryInput, since: Millis): readonly Reaction[] {
-  const ended = writePauses.flatMap(({ from, to }) => (to !== null && to > since ? [{ from, to }] : []));
-  const longest = ended.toSorted((a, b) => b.to - b.from - (a.to - a.from)).slice(0, 1);
-  return [...longest, ...writePauses.filter(({ to }) => to === null)].flatMap(({ from, to }): Reaction[] => {
-    // A pause counts from the last acknowledged write, which was just before the fault.
-    const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger' };
+/** Tells the longest outage that has ended, and one that still lasts. */
+function listWriteChanges({ lab, writePauses }: StoryInput, since: Millis): readonly Reaction[] {
+  const longest = findLongestOutage(writePauses.filter(({ to }) => to !== null), lab.at);
+  return writePauses.filter((outage) => outage === longest || outage.to === null).flatMap((outage): Reaction[] => {
+    const { from, to } = outage;
+    // An outage counts from the last acknowledged write, which was just before the fault.
+    const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger', outage };
     const hasEarlierCause = from < since - changeSettleMs;
     const text = hasEarlierCause ? words.writesResumedAfterEarlierOutage : words.writesResumed;
-    const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok' }];
+    const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok', outage }];
     return hasEarlierCause ? resumption : [stop, ...resumption];
   });
 }

@@ -11,24 +11,24 @@
   }
   let { repair, isPrimary = false, small = false }: Props = $props();
 
-  /** The id of the running repair. The `repair` prop can change meanwhile, and the new one must not appear busy. */
-  let runningId = $state<string | null>(null);
-  const { remedy } = $derived(repair);
+  /** The button keeps the label of a running repair, because `repair` changes as its nodes come back one by one. */
+  let runningRepair = $state.raw<RepairOption | null>(null);
+  const { remedy, title } = $derived(runningRepair ?? repair);
   /** A remedy of the kind `type` is a command to type in a node's terminal. */
-  const label = $derived(remedy.do === 'type' ? labWords.incident.typeCommandOn(remedy.node) : repair.title);
+  const label = $derived(remedy.do === 'type' ? labWords.incident.typeCommandOn(remedy.node) : title);
 
   async function run(): Promise<void> {
-    runningId = repair.id;
+    runningRepair = repair;
     await repair.run();
-    runningId = null;
+    runningRepair = null;
   }
 </script>
 
 <Button
   kind={isPrimary ? 'primary' : 'plain'}
   {small}
-  title={repair.title}
-  busy={runningId === repair.id}
+  {title}
+  busy={runningRepair !== null}
   onclick={() => void run()}
 >
   {label}

@@ -38,22 +38,54 @@ function build(lab: LabView, events: LabEvent[], history: HistoryEntry[] = [], .
 }
 
 const tell = (...input: Parameters<typeof build>) =>
-  build(...input).rows.map(({ icon, afterMs, text, warnings }) => {
+  build(...input).map(({ icon, afterMs, text, warnings }) => {
     const offset = afterMs === undefined ? '-' : `+${afterMs / 1000}`;
     return `${typeof icon === 'number' ? icon : offset} ${warnings?.[0]?.message ?? text}`;
   });
 
 it('tells a kill, the outage and the takeover, with the timer that explains the wait', () => {
-  expect(build(buildLab([killed(10)]), failover(16), [kill], { from: at(9.9), to: at(27) })).toMatchObject({
-    failoverMs: 16_000,
-    rows: [
-      { section: 'did', icon: 1, text: 'You killed node-1', details: ['It was the leader.'] },
-      { text: 'Writes stopped', afterMs: 0, areWritesFailing: true },
-      { text: 'OVN NB lost its leader', afterMs: 100 },
-      { text: 'node-2 became the leader', explanation: expect.stringMatching(/timer of OVN NB is 16\ss/) },
-      { text: 'Writes resumed', afterMs: 17_000, areWritesFailing: false },
-    ],
-  });
+  expect(build(buildLab([killed(10)]), failover(16), [kill], { from: at(9.9), to: at(27) })).toMatchObject([
+    { icon: 1, text: 'You killed node-1', details: ['It was the leader.'] },
+    { text: 'Writes stopped', afterMs: 0, areWritesFailing: true },
+    { text: 'OVN NB lost its leader', afterMs: 200 },
+    { text: 'node-2 became the leader' },
+    {
+      text: 'Writes resumed',
+      afterMs: 17_100,
+      areWritesFailing: false,
+      explanation: { ms: 17_100, text: expect.stringMatching(/timer of OVN NB is 16\ss/) },
+    },
+  ]);
+});
+
+const listExplainedMs = (...input: Parameters<typeof build>) =>
+  build(...input).flatMap(({ explanation }) => explanation?.ms ?? []);
+
+it('gives no reason for an outage that is much longer than the failover', () => {
+  expect(listExplainedMs(buildLab([killed(10)]), failover(16), [kill], { from: at(10), to: at(59) })).toEqual([]);
+});
+
+it('does not explain a quick takeover in one database while the written one still waits', () => {
+  const waiting = { ...cluster(['silent', 'up', 'up'], false), electionTimer: 16_000 };
+  const lab = buildLab([killed(10)], { databases: [waiting, { ...raft, id: 'other', electionTimer: 1000 }] });
+  const other = [leads(1, 'node-1'), leads(11.3, 'node-2')].map((event) => ({ ...event, actor_id: 'other' }));
+  expect(listExplainedMs(lab, [...before, ...other], [kill])).toEqual([]);
+  expect(listExplainedMs(lab, [...failover(16), ...other], [kill])).toEqual([16_000]);
+});
+
+it('gives the duration of an outage that began later than its cause', () => {
+  expect(tell(buildLab([killed(10)]), [], [kill], { from: at(12), to: at(15) }).slice(1)).toEqual([
+    '+2 Writes stopped',
+    '+5 Writes resumed after 3.0\u00A0s',
+  ]);
+});
+
+it('does not say that the stop of a lab has stopped a node that was killed before', () => {
+  const stopped = { ...killed(61), ended: 'stopped' } as const;
+  expect(tell(buildLab([killed(10), stopped]), [], [kill, did(60, 'stop', 'node-1', 'node-2')])).toEqual([
+    '1 You killed node-1',
+    '2 You stopped node-2',
+  ]);
 });
 
 it("tells a manager's second primary as its reaction to a disconnected one", () => {
@@ -75,8 +107,8 @@ it("tells a manager's second primary as its reaction to a disconnected one", () 
 it('does not take a later election for the failover of a leader that the fault has not hit', () => {
   const lab = buildLab([], buildViewWithLinkFaults([raft], partitionFaults([2], [3])));
   const link = [did(10, 'partition')];
-  expect(build(lab, [opened(0), leads(1, 'node-2'), leads(26, 'node-3')], link).failoverMs).toBe(16_000);
-  expect(build(lab, [...before, leads(100, 'node-2'), leads(200, 'node-3')], link).failoverMs).toBeNull();
+  expect(listExplainedMs(lab, [opened(0), leads(1, 'node-2'), leads(26, 'node-3')], link)).toEqual([16_000]);
+  expect(listExplainedMs(lab, [...before, leads(20, 'node-2'), leads(26, 'node-3')], link)).toEqual([]);
 });
 
 it('keeps the outage when a shorter one follows it', () => {
@@ -102,7 +134,7 @@ it('has a takeover above the first write after it, even if the client noticed it
 
 it('explains no wait by a timer that is unknown, or that cannot have expired', () => {
   const withoutTimer = buildLab([killed(10)], { databases: [{ ...raft, electionTimer: null }] });
-  for (const { rows } of [build(withoutTimer, failover(16)), build(buildLab([killed(10)]), failover(2))])
+  for (const rows of [build(withoutTimer, failover(16)), build(buildLab([killed(10)]), failover(2))])
     expect(rows.map((row) => 'explanation' in row)).toEqual([false, false, false]);
 });
 
@@ -139,7 +171,7 @@ it('has a partition from before the lab was opened above its fencing, and invent
 it('counts a promotion by hand from that act, and calls it no failover', () => {
   const input: Parameters<typeof build> = [buildLab([killed(10)]), failover(52), [kill, did(60, 'other', 'node-2')]];
   expect(tell(...input).slice(2)).toEqual(['- You ran "Promote"', '+2 node-2 became the leader']);
-  expect(build(...input).failoverMs).toBeNull();
+  expect(listExplainedMs(...input)).toEqual([]);
 });
 
 it('shows at most five reactions', () => {

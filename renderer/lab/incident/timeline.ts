@@ -4,6 +4,8 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { isCutFrom } from '../../../shared/model/replica.ts';
+import { measureOutage } from '../../../shared/model/writing.ts';
+import { formatOutageDuration } from '../../../shared/text/duration.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import { eventBurstMs } from '../recorder/marks.ts';
 import { collectSnapshotEvents } from '../recorder/snapshot-runs.ts';
@@ -20,90 +22,124 @@ const words = labWords.incident;
 
 /** A row of the incident card's timeline. */
 export interface TimelineRow {
-  readonly section: 'did' | 'happened' | 'reacted';
-  /** Empty if the row's warnings say it. */
   readonly text: string;
   readonly details: readonly string[];
   readonly at: Millis | null;
-  /** For a reaction: the time since the cause above it. */
+  /** Only for a reaction: the time since the cause above it. */
   readonly afterMs?: number;
-  /** A number is that of a fault that still lasts, counted from 1. */
-  readonly icon: Reaction['icon'] | number;
+  /** A number is that of a fault, counted from 1. `step` is anything else that was done to the lab. */
+  readonly icon: Reaction['icon'] | 'step' | number;
   /** The warnings of a fault that nothing else shows. */
   readonly warnings?: readonly Warning[];
-  /** For the longest wait: the observed timer that explains it, in sentences. */
-  readonly explanation?: string;
+  /** The observed timer that explains a wait, in sentences. */
+  readonly explanation?: { readonly ms: number; readonly text: string };
   /** Whether writes fail between this row and the next. */
   readonly areWritesFailing: boolean;
 }
 
-/** What was done to a lab since it was last healthy, and how it reacted. */
-export interface IncidentTimeline {
-  readonly rows: readonly TimelineRow[];
-  /** How long the slowest database took to get another leader. Null unless a single fault has led to a failover. */
-  readonly failoverMs: number | null;
+/** A reaction, with its cause and the time since then. */
+interface TimedReaction extends Reaction {
+  readonly cause: Cause | undefined;
+  readonly afterMs: number;
 }
 
+/** For each cause. */
 const maxReactions = 5;
 
-/** Builds the timeline: each cause, followed by the reactions to it. Events that a snapshot has caused are ignored. */
-export function buildIncidentTimeline(observed: StoryInput): IncidentTimeline {
-  if (observed.faults.length === 0) return { rows: [], failoverMs: null };
+/**
+ * Builds the timeline of what was done to a lab since it was last healthy: each cause, followed by the reactions to it.
+ * Events that a snapshot has caused are ignored.
+ */
+export function buildIncidentTimeline(observed: StoryInput): readonly TimelineRow[] {
+  if (observed.faults.length === 0) return [];
   const snapshotEvents = collectSnapshotEvents(observed.events, eventBurstMs);
   const events = dropRepeatedLinkEvents(observed.events.filter((event) => !snapshotEvents.has(event)));
   const input = { ...observed, events };
   // Start slightly earlier, because a kill is reported before its node's exit.
-  const since = Math.min(findIncidentStart(events), ...input.faults.flatMap(({ at }) => at ?? [])) - eventBurstMs;
+  const onsets = input.faults.flatMap(({ at, seenAt }) => at ?? seenAt ?? []);
+  const since = Math.min(findIncidentStart(events), ...onsets) - eventBurstMs;
   const causes = listCauses(input, since);
-  const reactions = selectReactions(listReactions(input, causes[0]?.actsFrom ?? Infinity)).map((reaction) => {
-    // A pause counts from the last acknowledged write, which was just before its cause.
-    const leadMs = reaction.icon === 'danger' ? eventBurstMs : 0;
-    const cause = causes.findLast(({ actsFrom }) => actsFrom <= reaction.at + leadMs);
-    return { ...reaction, cause, afterMs: Math.max(0, reaction.at - (cause?.at ?? reaction.at)) };
+  const reactions = timeReactions(listReactions(input, causes[0]?.actsFrom ?? Infinity), causes);
+  const why = findExplanation(reactions, input);
+  const rows = causes.flatMap((cause) => [
+    toCauseRow(cause, input),
+    ...selectReactions(reactions.filter((reaction) => reaction.cause === cause)).map((reaction): TimelineRow => {
+      const { at, afterMs, icon } = reaction;
+      const row = { text: describeReaction(reaction), details: [], at, afterMs, icon };
+      const explanation = reaction === why?.reaction && { explanation: why.explanation };
+      return { ...row, areWritesFailing: areWritesFailing(input, at), ...explanation };
+    }),
+  ]);
+  const isRepaired = input.faults.every(({ endedAt }) => endedAt !== undefined);
+  return reactions.length === 0 && !isRepaired ? [...rows, ...describeNoReaction(causes, input)] : rows;
+}
+
+/**
+ * Finds the cause of each reaction. If writes stopped with a cause, its reactions count from the last acknowledged
+ * write, as the outage does.
+ */
+function timeReactions(reactions: readonly Reaction[], causes: readonly Cause[]): readonly TimedReaction[] {
+  const findCause = ({ at, icon }: Reaction) =>
+    causes.findLast(({ actsFrom }) => actsFrom <= at + (icon === 'danger' ? eventBurstMs : 0));
+  const stops = reactions.filter(({ icon }) => icon === 'danger');
+  return reactions.map((reaction) => {
+    const cause = findCause(reaction);
+    const causeAt = cause?.at ?? reaction.at;
+    const stop = stops.find((one) => findCause(one) === cause && one.at <= causeAt + eventBurstMs);
+    const afterMs = reaction === stop ? 0 : Math.max(0, reaction.at - (stop?.outage?.from ?? causeAt));
+    return { ...reaction, cause, afterMs };
   });
-  const [slowest] = reactions
-    .filter(
-      ({ takeover, cause }) => takeover !== undefined && cause !== undefined && isFailover(takeover, cause, input),
-    )
-    .toSorted((a, b) => b.afterMs - a.afterMs);
-  const explanation =
-    slowest?.takeover && slowest.cause?.fault?.act?.verb !== 'stop'
-      ? explainWait(input.lab, slowest.takeover.database, slowest.afterMs)
-      : null;
-  const rows = causes.flatMap((cause) => {
-    const reactionRows = reactions
-      .filter((reaction) => reaction.cause === cause)
-      .map((reaction): TimelineRow => {
-        const { text, at, afterMs, icon } = reaction;
-        const row = { text, details: [], at, afterMs, icon, areWritesFailing: areWritesFailing(input, at) };
-        return { section: 'reacted', ...row, ...(reaction === slowest && explanation !== null && { explanation }) };
-      });
-    return [toCauseRow(cause, input), ...reactionRows];
-  });
-  const isComplete = causes.length === 1 && input.lab.databases.every((one) => hasWorkingLeader(one));
-  return {
-    rows: reactions.length === 0 ? [...rows, ...describeNoReaction(causes, input)] : rows,
-    failoverMs: isComplete ? (slowest?.afterMs ?? null) : null,
-  };
+}
+
+/** Adds its duration to the end of an outage, unless the time beside the row says the same. */
+function describeReaction({ text, outage, icon, at, afterMs }: TimedReaction): string {
+  if (outage === undefined || icon !== 'ok' || text !== words.reactions.writesResumed) return text;
+  const duration = formatOutageDuration(measureOutage(outage, at));
+  return words.after(afterMs) === `+${duration}` ? text : words.reactions.writesResumedAfter(duration);
+}
+
+/**
+ * Explains the number that matters by the timer of the database that it is about: the client's outage if there is one,
+ * and otherwise the failover of the database that clients write to, or else the slowest one.
+ */
+function findExplanation(reactions: readonly TimedReaction[], input: StoryInput) {
+  const { lab, writtenDatabase, writePauses } = input;
+  const failovers = reactions
+    .flatMap((reaction) => (reaction.takeovers ?? []).map((takeover) => ({ reaction, takeover })))
+    .filter(({ reaction: { cause }, takeover }) => cause !== undefined && isFailover(takeover, cause, input))
+    .toSorted((a, b) => b.reaction.afterMs - a.reaction.afterMs);
+  const hasOutage = writePauses.length > 0;
+  const failover =
+    failovers.find(({ takeover }) => takeover.database.id === writtenDatabase) ??
+    (!hasOutage && lab.databases.every(hasWorkingLeader) ? failovers[0] : undefined);
+  // A server that is stopped cleanly hands over without a timer.
+  if (failover === undefined || failover.reaction.cause?.fault?.act?.verb === 'stop') return null;
+  const reaction = hasOutage
+    ? reactions.find(({ icon, cause }) => icon === 'ok' && cause === failover.reaction.cause)
+    : failover.reaction;
+  if (reaction === undefined) return null;
+  const ms = reaction.outage === undefined ? reaction.afterMs : measureOutage(reaction.outage, reaction.at);
+  const text = explainWait(lab, failover.takeover.database, ms);
+  return text === null ? null : { reaction, explanation: { ms, text } };
 }
 
 /** Selects the most telling reactions, and of each kind the newest. */
-function selectReactions(reactions: readonly Reaction[]): readonly Reaction[] {
+function selectReactions(reactions: readonly TimedReaction[]): readonly TimedReaction[] {
   const selected = reactions
     .toSorted((a, b) => reactionKinds.indexOf(a.kind) - reactionKinds.indexOf(b.kind) || b.at - a.at)
     .slice(0, maxReactions);
   return reactions.filter((reaction) => selected.includes(reaction));
 }
 
-function toCauseRow({ text, details, at, isByUser, fault }: Cause, input: StoryInput): TimelineRow {
+function toCauseRow({ text, details, at, fault }: Cause, input: StoryInput): TimelineRow {
+  const isToldByWarnings = fault?.kind === 'warning' && fault.act === undefined && fault.endedAt === undefined;
   return {
-    section: isByUser ? 'did' : 'happened',
     text,
     details,
     at,
-    icon: fault === undefined ? 'dot' : input.faults.indexOf(fault) + 1,
+    icon: fault === undefined ? 'step' : input.faults.indexOf(fault) + 1,
     areWritesFailing: at !== null && areWritesFailing(input, at),
-    ...(fault?.kind === 'warning' && fault.act === undefined && { text: '', details: [], warnings: fault.warnings }),
+    ...(isToldByWarnings && { details: [], warnings: fault.warnings }),
   };
 }
 
@@ -115,6 +151,7 @@ function isFailover(
 ): boolean {
   if (fault === undefined || leader === previous || findLeaderAt(database, events, actsFrom) !== previous) return false;
   if (fault.kind !== 'links') return fault.nodes.includes(previous);
+  if (fault.sides !== undefined) return fault.sides.some((side) => side.includes(previous) && !side.includes(leader ?? ''));
   return isCutFrom(
     database.replicas.find(({ node }) => node === leader),
     previous,
@@ -135,7 +172,7 @@ function describeNoReaction(
 ): readonly TimelineRow[] {
   const start = events.findLast(({ type }) => type === 'recorder');
   if (first?.at == null || start === undefined) return [];
-  const row = { section: 'reacted', details: [], at: null, icon: 'dot', areWritesFailing: false } as const;
+  const row = { details: [], at: null, icon: 'dot', areWritesFailing: false } as const;
   if (getEventTime(start) > first.at) return [{ ...row, text: words.reactions.notRecorded }];
   const database = lab.databases.find(({ id }) => id === writtenDatabase) ?? lab.databases[0];
   const leader = database && hasWorkingLeader(database) ? getTally(database).leader : null;

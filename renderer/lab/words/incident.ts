@@ -1,5 +1,5 @@
 import type { TrialKind } from '../../../shared/incident/acts.ts';
-import { formatRoughDuration } from '../../../shared/text/duration.ts';
+import { formatOutageDuration, formatRoughDuration } from '../../../shared/text/duration.ts';
 import { formatList, plural } from '../../../shared/text/sentences.ts';
 
 const trials = { drill: 'a drill', experiment: 'an experiment', prove: 'a proof' } as const;
@@ -11,8 +11,15 @@ export const incidentWords = {
     name: 'Incident',
     fold: 'Fold the incident',
     unfold: 'Show the incident',
-    sections: { did: 'What you did', happened: 'What happened', reacted: 'How the cluster reacted', now: 'Now' },
-    titleWithFailover: (state: string, ms: number) => `${state}; failover took ${formatUnbroken(ms)}`,
+    now: 'Now',
+    recovering: 'Recovering',
+    recovered: 'Recovered',
+    since: (time: string) => `since ${time}`,
+    at: (time: string) => `at ${time}`,
+    noWriteFailed: (fault: string) => `${fault}; no write failed`,
+    dismiss: 'Dismiss',
+    staysInResults: 'This incident stays in Results.',
+    earlierReactions: (count: number) => `${count} earlier ${plural(count, 'reaction', 'reactions')}`,
     /** The names of an act's nodes follow. */
     acts: {
       stop: 'You stopped',
@@ -30,7 +37,6 @@ export const incidentWords = {
       degrade: 'You degraded links',
       heal: 'You healed the links',
     },
-    nothingMore: 'Nothing more is known about this fault',
     youRan: (title: string) => `You ran "${title}"`,
     youCutOff: (side: string, otherSide: string) => `You cut ${side} off from ${otherSide}`,
     zoneMembers: (nodes: string) => `That affects ${nodes}.`,
@@ -42,6 +48,7 @@ export const incidentWords = {
     reactions: {
       writesStopped: 'Writes stopped',
       writesResumed: 'Writes resumed',
+      writesResumedAfter: (duration: string) => `Writes resumed after ${duration}`,
       writesResumedAfterEarlierOutage: 'Writes resumed after an outage that began earlier',
       became: (node: string, role: string, isAgain: boolean) => `${node} became ${role}${isAgain ? ' again' : ''}`,
       /** @param databases empty if the lab has only one */
@@ -58,15 +65,26 @@ export const incidentWords = {
       memberRole: (node: string, role: string) => `${node} got the role ${role}`,
       notRecorded: 'This was not recorded, because the lab was not open all the time',
     },
-    after: (ms: number) => `+${ms < 99_950 ? `${(ms / 1000).toFixed(1)} s` : formatRoughDuration(ms)}`,
-    whyWait: (ms: number) => `Why ${formatUnbroken(ms)}?`,
+    after: (ms: number) => `+${ms < 99_950 ? formatOutageDuration(ms) : formatRoughDuration(ms)}`,
+    whyWait: (ms: number) => `Why ${formatOutageDuration(ms)}?`,
     defaultTimerName: 'election timer',
     timerOf: (name: string, owner: string) => `The ${name} of ${owner}`,
     waitedForTimer: (timer: string, ms: number) =>
-      `${timer} is ${formatUnbroken(ms)}. It runs from the last heartbeat before the fault, and nobody takes over until it expires.`,
-    longerThanTimer: (timer: string, ms: number) =>
-      `${timer} explains only ${formatUnbroken(ms)} of it. The logs may explain the rest.`,
+      `${timer} is ${formatUnbroken(ms)}, counted from the last heartbeat. Nobody takes over until it expires.`,
+    timerSpread: (ms: number) => `Each server adds a random time of up to ${formatUnbroken(ms)}.`,
     timerDefault: (ms: number) => `The default of this timer is ${formatUnbroken(ms)}.`,
+    /** @param database null if the lab has only one */
+    waitingFor: (theRole: string, database: string | null) =>
+      `Waiting for ${theRole.replace('the', 'a new')}${database === null ? '' : ` of ${database}`}`,
+    timerProgress: (elapsedMs: number, ms: number) => `${Math.floor(elapsedMs / 1000)} of ${formatOutageDuration(ms, ms % 1000 === 0)}`,
+    failoverTimerNote: 'Nobody takes over until it expires.',
+    catchingUp: (nodes: string, count: number) => `${nodes} ${plural(count, 'is', 'are')} catching up`,
+    awaitingHealth: 'Waiting until the lab is healthy',
+    confirmingHealth: 'Checking that the lab stays healthy',
+    nothingToDo: 'There is nothing to do.',
+    recoveryTimer: 'Time to catch up',
+    recoveryTimerNote: 'If it runs out, this counts as a fault.',
+    cannotWriteThrough: (nodes: string) => `Clients cannot write through ${nodes}`,
     acceptsWrites: 'The cluster accepts writes',
     clientStillFails: 'The client cannot write yet',
     cannotWriteFrom: (nodes: string) => `Clients on ${nodes} cannot write`,

@@ -1,6 +1,7 @@
 import type { WritingWait } from '../../../shared/model/writing.ts';
+import { formatOutageDuration } from '../../../shared/text/duration.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
-import { formatCountWithNoun, formatRoughDuration, formatPreciseDuration } from '../../lib/format.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
 
 /**
  * The texts of Keep writing, the client that writes continuously and counts failed and lost writes. Durations are in
@@ -22,6 +23,8 @@ export const writingWords = {
     noneLost: 'No acknowledged write is lost.',
     lost: (writes: number) =>
       `${formatCountWithNoun(writes, 'acknowledged write was', 'acknowledged writes were')} lost since Keep writing began.`,
+    lostBefore: (writes: number) =>
+      `${formatCountWithNoun(writes, 'write was', 'writes were')} lost before this incident.`,
     onlyOnNodes: (writes: number, nodes: readonly string[]) =>
       `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} only on ${nodes.length === 0 ? 'one node' : formatNodeList(nodes)}.`,
   },
@@ -37,9 +40,9 @@ export const writingWords = {
     interruption: 'Waiting for the lab',
     copies: 'Too many writes at risk',
   } satisfies Record<WritingWait, string>,
-  ongoingOutage: (ms: number) => `Failing for ${formatRoughDuration(ms)}`,
-  ongoingOutageOnOneSide: (ms: number) => `One side fails, ${formatRoughDuration(ms)}`,
-  lastOutage: (ms: number) => `Last outage ${ms < 60_000 ? formatPreciseDuration(ms) : formatRoughDuration(ms)}`,
+  ongoingOutage: (ms: number) => `Failing for ${formatOutageDuration(ms, true)}`,
+  ongoingOutageOnOneSide: (ms: number) => `One side fails, ${formatOutageDuration(ms, true)}`,
+  lastOutage: (ms: number) => `Last outage ${formatOutageDuration(ms)}`,
   lastOutageTip: 'The latest period without an acknowledged write. In a partition, it is measured on the largest side',
   cleanupFailed: 'Not ended cleanly',
   unpartitionedLane: 'Writes',

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { innerWidth } from 'svelte/reactivity/window';
+  import { measureOutage } from '../../../shared/model/writing.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { writingWords as words } from './words.ts';
@@ -25,12 +26,12 @@
       return { text: isWide ? words.waitReasons[waitsFor] : words.waiting, tip: words.waitReasons[waitsFor] };
     // `outage` is the latest period without an acknowledged write.
     if (outage === null) return null;
-    const { from: startedAt, to: endedAt } = outage;
-    if (endedAt !== null) return { text: words.lastOutage(endedAt - startedAt), tip: words.lastOutageTip };
+    const outageMs = measureOutage(outage, lab.presentTime);
+    if (outage.to !== null) return { text: words.lastOutage(outageMs), tip: words.lastOutageTip };
     // If some client can still write, only one side of a partition is failing.
     const canSomeClientWrite = activeWriting.clients.some(({ writes }) => writes === 'acknowledged');
     const formatFailing = canSomeClientWrite ? words.ongoingOutageOnOneSide : words.ongoingOutage;
-    return { text: formatFailing(Math.max(0, lab.presentTime - startedAt)), tip: words.lastOutageTip, isBad: true };
+    return { text: formatFailing(outageMs), tip: words.lastOutageTip, isBad: true };
   });
   const counts = $derived.by(() => {
     if (activeWriting === null) return [];

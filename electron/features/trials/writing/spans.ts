@@ -1,5 +1,5 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
-import type { WritePause, WriteSpan } from '../../../../shared/model/writing.ts';
+import { measureOutage, type WritePause, type WriteSpan } from '../../../../shared/model/writing.ts';
 import { steadyWritesMs } from '../checks/writes-work.ts';
 
 /** The maximum number of spans. Older ones are dropped. */
@@ -68,7 +68,7 @@ export class WritePauseTracker {
     this.#lastAcknowledgedAt = Math.max(at, this.#lastAcknowledgedAt ?? at);
     if (this.latestPause === null || !this.#isPauseOngoing) return;
     this.latestPause = { from: this.latestPause.from, to: this.#lastAcknowledgedAt };
-    this.longestPauseMs = Math.max(this.longestPauseMs ?? 0, this.#lastAcknowledgedAt - this.latestPause.from);
+    this.longestPauseMs = Math.max(this.longestPauseMs ?? 0, measureOutage(this.latestPause, at));
   }
 
   /**

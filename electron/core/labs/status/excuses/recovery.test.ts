@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { analyseFaults, formatFaultsTitle, isAftermath } from '../../../../../shared/incident/faults.ts';
+import { analyseFaults, formatFaultsTitle } from '../../../../../shared/incident/faults.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../../shared/model/node.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
@@ -75,10 +75,9 @@ it('knows the cause of what a healed link leaves behind, but not forever', () =>
   expect(fixesAt(70_000)).toEqual([unknown.fix, unknown.fix]);
 });
 
-it('tells the nodes that recover from a partition as one aftermath, and replaces none', () => {
+it('tells the nodes that recover from a partition as no fault, and replaces none', () => {
   const view = afterPartition().explainWarnings(viewAt(12_000, [stopped('node-4'), unreachable('node-5')]));
-  expect(getTitle(view)).toBe('node-4 and node-5 have not recovered yet');
-  expect(analyseFaults(view, []).faults.map(isAftermath)).toEqual([true]);
+  expect(analyseFaults(view, []).faults).toEqual([]);
   expect(view.warnings.flatMap(({ remedies = [] }) => remedies)).toEqual([]);
 });
 
@@ -86,7 +85,7 @@ it('tells servers as starting after the start of their nodes, and as failed a mi
   const warnings = [stopped('node-4'), stopped('node-5')];
   const nodes = afterKill();
   const view = nodes.explainWarnings(viewAt(20_000, warnings, { since: start }));
-  expect(getTitle(view)).toBe('node-4 and node-5 are starting');
+  expect(analyseFaults(view, []).faults).toEqual([]);
   expect(view.warnings[0]?.message).toBe('OVN NB has not come up on node-4 yet.');
   expect(nodes.explainWarnings(viewAt(61_000, warnings, { since: start })).warnings).toEqual(warnings);
 });

@@ -32,7 +32,6 @@ const adviceByCause: Readonly<Record<RecoveryCause, string>> = {
 
 interface Return extends RecoveringNode {
   readonly timeoutFactor: number;
-  readonly periodMs: number;
   hasCaughtUp: boolean;
 }
 
@@ -51,7 +50,7 @@ export class Recovery {
   findExcuse(view: LabView, containers: readonly FoundNode[], isCertain: boolean): Excuse | null {
     this.#recordReturns(view, containers);
     const getAgeMs = ({ since, timeoutFactor }: Return) => (view.at - since) / timeoutFactor;
-    for (const [node, one] of this.#returns) if (getAgeMs(one) > one.periodMs) this.#returns.delete(node);
+    for (const [node, one] of this.#returns) if (view.at > one.until) this.#returns.delete(node);
     const returns = [...this.#returns.values()];
     if (returns.some(({ hasCaughtUp }) => !hasCaughtUp) && isCertain) {
       const isHealthy = computeVerdict(view, view.at).healthy;
@@ -72,7 +71,7 @@ export class Recovery {
       announce: (shown) => ({
         ...shown,
         state: isOnlyIncompleteBy(shown, nodes) ? this.#stateBefore : shown.state,
-        recovering: active.map(({ node, from, since }) => ({ node, from, since })),
+        recovering: active.map(({ node, from, since, until }) => ({ node, from, since, until })),
       }),
       explains: (warning, isCausedByNodes) => isCausedByNodes && active.some((one) => canCause(one, warning)),
       reword: (warning) => {
@@ -96,7 +95,14 @@ export class Recovery {
       }
       const { createdAt = Infinity, timeoutFactor = 1 } = containers.find((one) => one.id === id) ?? {};
       const record = (from: RecoveryCause, returnedAt: Millis, periodMs = periodsMs.symptom) =>
-        this.#returns.set(node, { node, from, since: returnedAt, timeoutFactor, periodMs, hasCaughtUp: false });
+        this.#returns.set(node, {
+          node,
+          from,
+          since: returnedAt,
+          until: returnedAt + periodMs * timeoutFactor,
+          timeoutFactor,
+          hasCaughtUp: false,
+        });
       const before = lastSeen.get(node);
       const hasRestarted = before?.id === id && since !== null && since > (before.since ?? before.at);
       if (before === undefined && since !== null && since - createdAt > firstStartMs)

@@ -20,7 +20,7 @@ it('names a condition without its advice', () => {
 
 it.each<[string, LabView]>([
   ['its node is down', threeNodeLab([cluster(['up', 'up', 'silent'])], {}, { 'node-3': { state: 'stopped' } })],
-  ['a node is catching up', { ...healthy, recovering: [{ node: 'node-3', from: 'start', since: 0 }] }],
+  ['a node is catching up', { ...healthy, recovering: [{ node: 'node-3', from: 'start', since: 0, until: 1 }] }],
   ['a run changes the lab', { ...healthy, state: 'forming' }],
   ['it is a warning already', { ...healthy, warnings: [pending] }],
 ])('says nothing if %s', (_, view) => {

@@ -1,0 +1,102 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import type { Page } from '@playwright/test';
+import { explainUnhealthy } from '../../shared/verdict/health.ts';
+import { sampleChoices } from '../runner/sample.ts';
+import { expect, freshName, test, useApp } from './app.ts';
+import { expectOneStory, recordCard } from './card-record.ts';
+import { LabPage } from './lab-page.ts';
+import { finished, leaderOf } from './runs.ts';
+
+const app = useApp();
+const slow = { timeout: 180_000 };
+
+/** In these recipes nobody takes over, so that writes only resume with the repair. */
+const withoutFailover = ['postgres', 'openattic', 'ovn-active-backup'];
+const withFailover = ['microovn', 'ovn-raft', 'ovn-pacemaker', 'lxd', 'incus', 'etcd', 'patroni', 'valkey'];
+
+/** A way to break the leader, and the card's repair for it. */
+interface Break {
+  readonly name: string;
+  readonly inject: (lab: string, node: string) => Promise<unknown>;
+  readonly repair: RegExp;
+}
+
+const breaks: readonly Break[] = [
+  {
+    name: 'kill',
+    inject: (lab, node) => app.client.call('node.act', { lab, node, action: 'kill' }),
+    repair: /^Start node-\d/,
+  },
+  {
+    name: 'partition',
+    inject: (lab, node) => app.client.call('links.partition', { lab, partition: { shape: 'isolate', node } }),
+    repair: /^Heal links/,
+  },
+];
+
+const burners: ChildProcess[] = [];
+test.afterEach(() => {
+  for (const burner of burners.splice(0)) burner.kill();
+});
+
+/** Logs what the backend says about a lab, to explain a false state. Returns the function that stores the log. */
+function logViews(lab: string): () => Promise<void> {
+  const lines: string[] = [];
+  const unsubscribe = app.client.subscribe('lab', { lab }, (view) => {
+    const { state, recovering, warnings, at } = view;
+    const line = JSON.stringify({ state, unhealthy: explainUnhealthy(view), recovering, warnings });
+    if (lines.at(-1)?.endsWith(line) !== true) lines.push(`${new Date(at).toISOString()} ${line}`);
+  });
+  return () => {
+    unsubscribe();
+    return writeFile(test.info().outputPath('views.log'), lines.join('\n'));
+  };
+}
+
+async function playStory(page: Page, lab: string, recipe: string, { inject, repair }: Break): Promise<void> {
+  const { incident, strip } = new LabPage(page);
+  const title = incident.getByRole('heading', { level: 2 });
+  const database = (await app.client.call('recipe.list', {})).find(({ kind }) => kind === recipe)?.drills?.database;
+  const leader = await leaderOf(app.client, lab, database ?? '');
+  await recordCard(page);
+  await inject(lab, leader);
+  const isManual = withoutFailover.includes(recipe);
+  await expect(title).toHaveText(
+    isManual ? /^Writes have stopped.* \d\d\ss/ : /^Writes (stopped|failed|went on)/,
+    slow,
+  );
+  const button = incident.getByRole('group', { name: 'Repairs', exact: true }).getByRole('button', { name: repair });
+  await expect(button).toBeVisible(slow);
+  const repairedAt = Date.now();
+  await button.click();
+  await expect.soft(incident.getByRole('status')).toContainText('Recovered', slow);
+  await expect.soft(title).toHaveText(/(lost|at risk)$/);
+  // An alarm can also follow a recovery that was announced too early.
+  await page.waitForTimeout(10_000);
+  await expectOneStory(page, { repairedAt, repairs: repair });
+  const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
+  if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
+}
+
+for (const recipe of sampleChoices('story', [...withFailover, ...withoutFailover]))
+  for (const load of ['idle', 'busy'])
+    test(`${recipe}, ${load}: the card tells a kill and a partition, each as one story`, async ({ page }) => {
+      test.setTimeout(1_200_000);
+      const lab = await app.deploy({ recipe, name: freshName('story') });
+      const stopLogging = logViews(lab);
+      try {
+        await app.open(page, `/lab/${lab}`);
+        await page.getByRole('switch', { name: 'Keep writing' }).click();
+        await expect(new LabPage(page).strip).toContainText(/acknowledged\s*\d\d/, slow);
+        for (let count = load === 'busy' ? availableParallelism() : 0; count > 0; count--)
+          burners.push(
+            spawn(process.execPath, ['-e', 'for (const end = Date.now() + 1_200_000; Date.now() < end; );']),
+          );
+        for (const one of breaks) await test.step(one.name, () => playStory(page, lab, recipe, one));
+      } finally {
+        await stopLogging();
+        await finished(app.client, (await app.client.call('lab.destroy', { lab })).runId);
+      }
+    });
