@@ -211,12 +211,16 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       throw error;
     }),
   );
-  const incidents = new IncidentRecorder(labs, async (incident): Promise<void> => {
-    // Do not store the incident, because Results would reveal the trouble that a challenge conceals.
-    if (challenges.isIncidentConcealed(incident)) return;
-    await results.figuresByKind.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
-  });
   const keepWritingService = new KeepWritingService(runs, writingCoordinator, results);
+  const incidents = new IncidentRecorder(
+    labs,
+    async (incident): Promise<void> => {
+      // Do not store the incident, because Results would reveal the trouble that a challenge conceals.
+      if (challenges.isIncidentConcealed(incident)) return;
+      await results.figuresByKind.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
+    },
+    (lab, listener) => keepWritingService.watch(lab, listener),
+  );
   const health = {
     // A caller that passes in `targets` has just checked them, so only the engines that were not ready are checked
     // again.

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import Camera from '@lucide/svelte/icons/camera';
   import ListChecks from '@lucide/svelte/icons/list-checks';
   import type { CheckedFile } from '../../shared/model/checked-file.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
@@ -106,6 +107,11 @@
         <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(buildResultsRoute(null))}>
           {words.home.results}
         </Button>
+        {#if (snapshots.all ?? []).length > 0}
+          <Button small kind="quiet" icon={Camera} onclick={() => shell.snapshotDialogs.showList(null)}>
+            {words.home.snapshots}
+          </Button>
+        {/if}
         <ImportFile
           bind:this={fileImporter}
           onOpenDeployDialog={onOpenDeployOptions}

@@ -1,7 +1,6 @@
 import { type Remedy, mentionsRemedy } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { confirmNodeReturn } from './node-return.ts';
-import { buildResultsRoute, snapshotsResultId } from './route.svelte.ts';
 import type { Shell } from './shell.svelte.ts';
 
 type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
@@ -21,7 +20,7 @@ export class RemedyRunner {
    */
   async apply(lab: string, remedy: Remedy): Promise<void> {
     const { shell } = this;
-    if (remedy.do === 'snapshots') return shell.router.go(buildResultsRoute(lab, snapshotsResultId));
+    if (remedy.do === 'snapshots') return shell.snapshotDialogs.showList(lab);
     if (remedy.do === 'heal') {
       await shell.awaitOrShowError(shell.client.call('links.heal', { lab }));
       return;

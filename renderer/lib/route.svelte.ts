@@ -19,9 +19,6 @@ export type Route =
 /** A route that can show results. */
 export type ResultsRoute = Extract<Route, { page: 'lab' | 'results' }>;
 
-/** A special result id, with which Results lists only the snapshots. */
-export const snapshotsResultId = 'snapshots';
-
 /** Builds the route to Results: inside a lab's page, or as a page of its own if `lab` is null. */
 export function buildResultsRoute(lab: string | null, resultId?: string): ResultsRoute {
   const resultField = resultId === undefined ? {} : { result: resultId };

@@ -8,7 +8,7 @@ test('a route can be read from its own hash', () => {
     { page: 'lab', lab: 'a b/ü' },
     { page: 'lab', lab: 'results' },
     { page: 'lab', lab: 'results', view: 'results' },
-    { page: 'lab', lab: 'a', view: 'results', result: 'snapshot:a:b/c' },
+    { page: 'lab', lab: 'a', view: 'results', result: 'drill:a:b/c' },
     { page: 'results' },
     { page: 'results', result: '585fc921' },
     { page: 'run', runId: 'run-1' },

@@ -1,16 +1,15 @@
 import type { LucideIcon } from '@lucide/svelte';
 import Activity from '@lucide/svelte/icons/activity';
-import Camera from '@lucide/svelte/icons/camera';
 import FlaskConical from '@lucide/svelte/icons/flask-conical';
 import Pencil from '@lucide/svelte/icons/pencil';
 import Puzzle from '@lucide/svelte/icons/puzzle';
 import ShieldCheck from '@lucide/svelte/icons/shield-check';
 import Timer from '@lucide/svelte/icons/timer';
 import Zap from '@lucide/svelte/icons/zap';
-import type { ResultRowKind } from './rows.ts';
+import type { ResultKind } from '../../shared/model/result.ts';
 
 /** The icon for each kind of entry on the Results page. */
-export const resultKindIcons: Readonly<Record<ResultRowKind, LucideIcon>> = {
+export const resultKindIcons: Readonly<Record<ResultKind, LucideIcon>> = {
   drill: Timer,
   proof: ShieldCheck,
   experiment: FlaskConical,
@@ -18,5 +17,4 @@ export const resultKindIcons: Readonly<Record<ResultRowKind, LucideIcon>> = {
   incident: Zap,
   capture: Activity,
   challenge: Puzzle,
-  snapshot: Camera,
 };

@@ -5,6 +5,7 @@ import { buildResultsRoute, type ResultsRoute } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { resultWords } from './words.ts';
+import { mergeWritingRuns } from './writing/merge.ts';
 
 /** Returns the route to a run's result, within the screen of its lab. Null for a run that produces no result. */
 export function findResultRoute(run: RunView): ResultsRoute | null {
@@ -22,12 +23,9 @@ export function findStoredResult({ stores }: Shell, run: RunView): ResultEntry |
 export const belongsToLab = (result: Pick<ResultEntry, 'lab' | 'ofEarlierLab'>, lab: string): boolean =>
   result.lab === lab && result.ofEarlierLab !== true;
 
-/**
- * Counts the results of a lab or, for null, of all labs. It reads reactive state. The Results page also lists
- * snapshots, but those are not counted, because the engine is slow to list them.
- */
+/** Counts the listed results of a lab or, for null, of all labs. It reads reactive state. */
 export function countResults({ stores }: Shell, lab: string | null): number {
-  return (stores.results ?? []).filter((result) => lab === null || belongsToLab(result, lab)).length;
+  return mergeWritingRuns(stores.results ?? []).filter((result) => lab === null || belongsToLab(result, lab)).length;
 }
 
 /**

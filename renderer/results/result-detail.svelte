@@ -27,6 +27,7 @@
   import StepList from './step-list.svelte';
   import { describeReportLead, loadFullReport } from './full-report.ts';
   import { resultWords as words } from './words.ts';
+  import { findWritingRun } from './writing/merge.ts';
   import WritingReport from './writing/report.svelte';
 
   /**
@@ -141,7 +142,11 @@
       earlierResults={earlierRuns}
       {steps}
     />
-  {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
+  {:else if result.kind === 'incident'}<IncidentReport
+      incident={result.figures}
+      run={findWritingRun(result, stores.results ?? [])}
+      {lab}
+    />
   {:else if result.kind === 'challenge' && report !== null}<ChallengeEnding
       causes={result.figures.causes}
       typedCommands={report.typed ?? []}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { ResultKind } from '../../shared/model/result.ts';
   import { secondsClock } from '../lib/clock.svelte.ts';
   import { formatTimeOfDay } from '../lib/format.ts';
   import { buildResultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
@@ -7,36 +8,34 @@
   import Mark from '../parts/mark.svelte';
   import Unbroken from '../parts/unbroken.svelte';
   import { resultKindIcons } from './icons.ts';
-  import { groupRowsByDay, type ResultRow, type ResultRowKind } from './rows.ts';
+  import { groupRowsByDay, type ResultRow } from './rows.ts';
   import { resultWords } from './words.ts';
 
   interface Filter {
     /** Whether the results of all labs are listed, and not only those of `lab`. */
     readonly showsAllLabs: boolean;
     /** The only kind to list, or null for all kinds. */
-    readonly kind: ResultRowKind | null;
+    readonly kind: ResultKind | null;
   }
   /** The list at the left of the Results page, grouped by day, with filters for the lab and the kind of result. */
   interface Props extends Filter {
     lab: string | null;
     rows: readonly ResultRow[];
     shownId: string | undefined;
-    /** A note on what is missing from the list, or null. */
-    note: string | null;
     onFilter: (filter: Filter) => void;
   }
-  let { lab, rows, shownId, showsAllLabs: showsAll, kind, note, onFilter }: Props = $props();
+  let { lab, rows, shownId, showsAllLabs: showsAll, kind, onFilter }: Props = $props();
 
   const { router } = getShell();
   const words = resultWords.list;
-  const kinds = Object.keys(resultWords.kinds) as readonly ResultRowKind[];
-  const getSingularName = (rowKind: ResultRowKind) => resultWords.kinds[rowKind][0];
-  const getPluralName = (rowKind: ResultRowKind) => resultWords.kinds[rowKind][1];
+  const kinds = Object.keys(resultWords.kinds) as readonly ResultKind[];
+  const getSingularName = (rowKind: ResultKind) => resultWords.kinds[rowKind][0];
+  const getPluralName = (rowKind: ResultKind) => resultWords.kinds[rowKind][1];
   /** The current minute, so that the day headings are recomputed once a minute instead of every second. */
   const minute = $derived(Math.floor(secondsClock.now / 60_000));
   const days = $derived(groupRowsByDay(rows, minute * 60_000));
-  /** Formats a time as `HH:MM`. The time 0 means unknown, and yields an empty text. */
-  const formatHourAndMinute = (at: number) => (at === 0 ? '' : formatTimeOfDay(at).slice(0, 'HH:MM'.length));
+  /** Formats a time as `HH:MM`. */
+  const formatHourAndMinute = (at: number) => formatTimeOfDay(at).slice(0, 'HH:MM'.length);
   /** The row that the Tab key focuses: the selected row if it is listed, and otherwise the first row. */
   const tabStopId = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
   let listElement = $state<HTMLElement | null>(null);
@@ -73,7 +72,7 @@
     {/if}
     <select
       aria-label={words.kindFilterLabel}
-      bind:value={() => kind, (chosen: ResultRowKind | null) => onFilter({ showsAllLabs: showsAll, kind: chosen })}
+      bind:value={() => kind, (chosen: ResultKind | null) => onFilter({ showsAllLabs: showsAll, kind: chosen })}
     >
       <option value={null}>{words.allKinds}</option>
       {#each kinds as optionKind (optionKind)}<option value={optionKind}>
@@ -106,7 +105,6 @@
         {/each}
       </ul>
     {/each}
-    {#if note !== null}<p class="dim t12">{note}</p>{/if}
   </div>
 </nav>
 
@@ -164,11 +162,8 @@
     overflow-y: auto;
     scrollbar-width: thin;
   }
-  h2,
-  p {
-    padding: 14px 20px 4px;
-  }
   h2 {
+    padding: 14px 20px 4px;
     color: var(--ink-3);
     font: var(--regular) var(--t-12) var(--sans);
   }

@@ -11,7 +11,7 @@
   import { resultWords as words } from './words.ts';
 
   /**
-   * The frame that the details of all results and snapshots share on the Results page: a header with actions, the
+   * The frame that the details of all results share on the Results page: a header with actions, the
    * outcome as the title, the key figures, and the report.
    */
   interface Props {
@@ -27,8 +27,7 @@
   let { row, title, summary, figures, actions, children }: Props = $props();
 
   const titleId = $props.id();
-  const isTimeKnown = $derived(row.at !== 0);
-  const time = $derived(isTimeKnown ? formatTimeWithDay(row.at, secondsClock.now) : '');
+  const time = $derived(formatTimeWithDay(row.at, secondsClock.now));
   const headerParts = $derived([row.subject, row.labText, time]);
   const singularKindName = $derived(words.kinds[row.kind][0]);
 </script>

@@ -40,8 +40,7 @@ export const resultWords = {
     incident: ['Incident', 'Incidents'],
     capture: ['Capture', 'Captures'],
     challenge: ['Challenge', 'Challenges'],
-    snapshot: ['Snapshot', 'Snapshots'],
-  } satisfies Record<ResultKind | 'snapshot', readonly [one: string, many: string]>,
+  } satisfies Record<ResultKind, readonly [one: string, many: string]>,
 
   list: {
     accessibleName: 'List of results',
@@ -52,9 +51,7 @@ export const resultWords = {
     allKinds: 'All kinds',
     today: 'Today',
     yesterday: 'Yesterday',
-    undated: 'Time unknown',
     destroyedLab: (lab: string) => `${lab}, destroyed`,
-    noSnapshots: (why: string) => `Snapshots cannot be listed. ${why}`,
   },
   loading: 'Loading…',
   emptyList: {
@@ -207,6 +204,9 @@ export const resultWords = {
     cause: (first: string, others: readonly string[]) =>
       [first, ...(others.length > 1 ? [`${others.length} more faults`] : others)].join(', then '),
     oneSidedTitle: (cause: string) => `${cause}: one side could not write`,
+    noWriteFailed: (cause: string) => `${cause}; no write failed`,
+    measured: 'Keep writing has measured what it meant for a client.',
+    writingTitle: 'The whole run of Keep writing',
     reactionsTitle: 'How the cluster reacted',
     noFault: 'Unknown cause',
     notMeasured: 'The times are those of the headline. An outage can be longer for a client: Keep writing measures it.',
@@ -223,17 +223,5 @@ export const resultWords = {
     figures: { packets: 'Packets', size: 'Size' },
     traffic: 'Who sent how much',
     retentionNote: (maxCount: number) => `The last ${maxCount} captures can be saved with their packets.`,
-  },
-
-  snapshot: {
-    lead: (lab: string) => `All nodes of ${lab} at one moment, with their disks.`,
-    labDestroyed: (lab: string) => `${lab} was destroyed. A restore creates it again.`,
-    figures: { recipe: 'Recipe', size: 'Size', taken: 'Taken' },
-    nodes: 'Nodes',
-    columns: ['Node', 'State when it was saved'],
-    state: (state: string, isCut: boolean) => (isCut ? `${state}, disconnected` : state),
-    restore: 'Restore…',
-    restoreDestroyedLab: 'Restore',
-    remove: 'Remove…',
   },
 } as const;

@@ -1,5 +1,4 @@
 import type { PaletteAction } from '../lib/actions.svelte.ts';
-import { buildResultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import type { MenuItem } from '../parts/kinds.ts';
@@ -34,5 +33,5 @@ export function buildSnapshotPaletteActions(shell: Shell, lab: string): readonly
 const createHandlers = (shell: Shell, lab: string) => ({
   takeSnapshot: () => void shell.awaitOrShowError(new SnapshotTasks(shell).take(lab)),
   openNameDialog: () => void (shell.snapshotDialogs.lab = lab),
-  showSnapshots: () => shell.router.go(buildResultsRoute(lab, snapshotsResultId)),
+  showSnapshots: () => shell.snapshotDialogs.showList(lab),
 });

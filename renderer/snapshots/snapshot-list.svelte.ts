@@ -5,7 +5,7 @@ import type { Shell } from '../lib/shell.svelte.ts';
 
 /**
  * A reactive list of the snapshots of one lab or of all labs. The backend has no subscription topic for them, so they
- * are reloaded whenever the labs, the runs or the engine's state change.
+ * are reloaded whenever the labs, the runs or the engine's state change, and after a removal.
  */
 export class SnapshotList {
   #all = $state.raw<readonly Snapshot[] | null>(null);
@@ -59,9 +59,9 @@ export class SnapshotList {
     const runsKey = $derived(this.shell.stores.runs?.map(({ id, state }) => `${id} ${state}`).join(' '));
     const engineState = $derived(this.shell.stores.engine?.state);
     $effect(() => {
-      // Reading the three values makes the effect rerun when one of them changes.
+      // Reading these values makes the effect rerun when one of them changes.
       const areStoresLoaded = engineState !== undefined && labsKey !== undefined && runsKey !== undefined;
-      if (areStoresLoaded) untrack(() => void this.reload());
+      if (areStoresLoaded && this.shell.snapshotDialogs.removalCount >= 0) untrack(() => void this.reload());
     });
   };
 }

@@ -51,7 +51,7 @@ export function updateClientOutcome(
   };
 }
 
-/** Returns how many of a session's lost writes are not the incident's. It is negative to carry on an earlier session's. */
+/** Returns how many of a session's lost writes are not the incident's. Negative to keep an earlier session's. */
 function findLostBefore(previous: ClientOutcome | null, { startedAt, lost, spans }: WritingView, from: Millis): number {
   if (previous !== null) return previous.sessionAt === startedAt ? previous.lostBefore : -previous.lost;
   // The lab may have been opened in the middle of the incident.

@@ -3,10 +3,12 @@ import type { StoredIncident } from '../model/incident.ts';
 import type { LabView } from '../model/lab.ts';
 import { findNodeWork } from '../model/node-work.ts';
 import type { Millis } from '../model/observed.ts';
+import type { WritingView } from '../model/writing.ts';
 import type { Warning } from '../model/warning.ts';
 import { getVerdictSeverity, computeVerdict } from '../verdict/verdict.ts';
 import type { Verdict } from '../verdict/verdict-types.ts';
 import { changeSettleMs } from './onset.ts';
+import { updateClientOutcome } from './client-outcome.ts';
 import { analyseFaults, isAftermath } from './faults.ts';
 import type { IncidentFault } from './incident-fault.ts';
 import { dropFencedExits, mergeFaults } from './recorded-faults.ts';
@@ -144,6 +146,16 @@ export class IncidentTracker {
     if (faults.length > 0) this.#lastFaultKeys = faults.map(({ key }) => key);
     const hasReplacedOpenIncident = startsNewIncident && previous?.isRepaired === false;
     return hasReplacedOpenIncident ? { ...previous, isReplaced: true } : null;
+  }
+
+  /** Updates what the client has suffered in the current incident, or else in the last one. */
+  observeWriting(writing: WritingView | null): void {
+    const incident = this.#incident;
+    if (incident === null) return;
+    const from = Math.min(incident.at, ...incident.faults.map(({ at }) => at));
+    const until = incident.isRepaired ? incident.until + incidentGapMs : Infinity;
+    const client = updateClientOutcome(incident.client ?? null, writing, { from, until });
+    if (client !== null) this.#incident = { ...incident, client };
   }
 
   /** Remembers the effects, and returns the faults without those that were effects a moment ago. */

@@ -40,7 +40,11 @@ export function continueFaults(
     if (successor === undefined) return [];
     const warnings = successors.flatMap((one) => one.warnings);
     const returned = fault.nodes.filter((node) => !successors.some(({ nodes }) => nodes.includes(node)));
-    return [isPartlyRepaired(fault, successor, now) ? { ...fault, warnings, returned } : { ...successor, seenAt: fault.seenAt ?? now }];
+    return [
+      isPartlyRepaired(fault, successor, now)
+        ? { ...fault, warnings, returned }
+        : { ...successor, seenAt: fault.seenAt ?? now },
+    ];
   });
   const excess = earlier.filter(({ endedAt }) => endedAt !== undefined).slice(1, -maxEndedFaults);
   return [
@@ -60,8 +64,11 @@ function isSameFault(earlier: StoryFault, later: AttributedFault): boolean {
 
 /** Nodes come back, and links heal, one after the other. What is left then is not what was done. */
 function isPartlyRepaired(earlier: StoryFault, later: AttributedFault, now: Millis): boolean {
-  if (earlier.kind === 'node') return later.nodes.length < earlier.nodes.length;
-  return earlier.kind === 'links' && earlier.act !== undefined && (later.act === undefined || !isDuringAct(earlier.act, now));
+  // The command that brings a node back is in the history before the node is back.
+  const hasLostAct = earlier.act !== undefined && later.act === undefined;
+  if (earlier.kind === 'node')
+    return later.nodes.length < earlier.nodes.length || (hasLostAct && later.eventText === earlier.eventText);
+  return earlier.kind === 'links' && earlier.act !== undefined && (hasLostAct || !isDuringAct(earlier.act, now));
 }
 
 /** A warning that was brief, or may have followed from a fault of a node or link, is forgotten when it ends. */

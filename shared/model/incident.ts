@@ -46,6 +46,8 @@ export const storedIncident = v.object({
   writes: v.optional(v.picklist(writeEffects)),
   /** Set if a partition kept the clients of one side from writing, while those of another could. */
   hadSideWithoutWrites: v.optional(v.literal(true)),
+  /** Missing unless Keep writing was on, and in older records. */
+  client: v.optional(clientOutcome),
   /** The takeovers and fencings, oldest first, e.g. `node-2 became the primary`. Missing in older records. */
   reactions: v.optional(v.array(v.object({ happened: v.string(), at: v.number() }))),
   /** Oldest first. */

@@ -11,11 +11,11 @@ export function formatRoughDuration(ms: number): string {
 }
 
 /**
- * Formats the duration of an outage, in the same way wherever it is shown, e.g. `16.3 s`, `2 min 5 s`. It does not wrap.
+ * Formats the duration of an outage, in the same way everywhere, e.g. `16.3 s`, `2 min 5 s`. It does not wrap.
  * @param isOngoing such a duration changes once a second, so it has no tenths
  */
 export function formatOutageDuration(ms: number, isOngoing = false): string {
-  const seconds = Math.round(ms / 1000);
+  const seconds = isOngoing ? Math.floor(ms / 1000) : Math.round(ms / 1000);
   if (ms >= 99_950) return `${Math.floor(seconds / 60)}\u00A0min\u00A0${seconds % 60}\u00A0s`;
   return `${isOngoing ? seconds : (ms / 1000).toFixed(1)}\u00A0s`;
 }

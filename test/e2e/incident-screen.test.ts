@@ -5,7 +5,6 @@ import type { Warning } from '../../shared/model/warning.ts';
 import type { WritingView } from '../../shared/model/writing.ts';
 import { expectAccessible } from './axe.ts';
 import { LabPage } from './lab-page.ts';
-import { poolRun } from './lab/action-run.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { healthy, nodeOn, openView, typed } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
@@ -167,8 +166,11 @@ test('a folded card shows the command that it types, and that waits for a shell 
 
 test('in a small window, the card names what is out of view, and the keyboard gets there', async ({ page }) => {
   await page.setViewportSize({ width: 1024, height: 560 });
-  const server = await openView(page, broken());
-  server.listRun({ ...poolRun('done'), lab: 'microovn-1' });
+  const message = `The disk of node-3 is full.${' Its servers cannot store anything.'.repeat(20)}`;
+  await openView(page, {
+    ...broken(),
+    warnings: warnings.map((one) => (one.quote === quote ? { ...one, message } : one)),
+  });
   const { incident } = new LabPage(page);
   const more = incident.getByRole('button', { name: /^More below/ });
   await expect(more).toBeVisible();
@@ -177,7 +179,8 @@ test('in a small window, the card names what is out of view, and the keyboard ge
     await more.press('Enter', { timeout: 1000 });
     await expect(more).toHaveCount(0, { timeout: 500 });
   }).toPass();
-  await expect(incident.getByText('Writes can stop if')).toBeInViewport({ ratio: 1 });
+  for (const text of ['Warnings that follow from this', 'Writes can stop if'])
+    await expect(incident.getByText(text)).toBeInViewport({ ratio: 1 });
   await expect(incident.getByRole('group', { name: '2 faults at once' })).toBeFocused();
 });
 

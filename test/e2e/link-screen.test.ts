@@ -84,13 +84,13 @@ test('nine nodes show their sides instead of lines, also in the past, and one cl
   await notice(page).getByRole('button', { name: 'Heal links' }).click();
   await expect.poll(() => inputs(server, 'links.heal')).toEqual([{ lab }]);
   server.push(nine);
-  await expect(notice(page)).toHaveCount(0);
+  await expect(notice(page)).toContainText('node-1, node-2 and node-7 were cut off');
   server.past = () => ({ view: split, from: 0, until: Date.now() });
   await page.keyboard.press('[');
   await expect(notice(page)).toContainText('node-1, node-2 and node-7 are cut off');
   await expect(notice(page).getByRole('button', { name: 'Heal links' })).toHaveCount(0);
   await page.getByRole('button', { name: 'Back to live', exact: true }).click();
-  await expect(notice(page)).toHaveCount(0);
+  await expect(notice(page)).toContainText('Recovered');
 });
 
 test('axe finds nothing in bad links, their form and the dialog for a partition', async ({ page }) => {

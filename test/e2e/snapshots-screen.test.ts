@@ -14,7 +14,7 @@ const restoring = {
   snapshot: 'before-upgrade',
 } as const;
 
-const rows = (page: Page) => page.getByRole('navigation', { name: 'List of results' }).getByRole('link');
+const rows = (page: Page) => page.getByRole('dialog', { name: /^Snapshots of/ }).getByRole('listitem');
 
 /** Records the input of a call. */
 function noting<T>(asked: unknown[], answer: T): (input: unknown) => Promise<T> {
@@ -93,10 +93,8 @@ test('a restore says what will be lost, begins only after it is confirmed, and l
   await show({ labs, view, runs, calls });
   await choose(page, 'Show snapshots');
   await expect(rows(page)).toContainText(['before-upgrade', 'snapshot-1', 'half']);
-  await rows(page).last().click();
-  await expect(page.getByRole('article', { name: 'half' }).getByRole('button')).toHaveText(['Remove…']);
-  await rows(page).first().click();
-  const opener = page.getByRole('button', { name: 'Restore…' });
+  await expect(rows(page).last().getByRole('button')).toHaveText(['Remove…']);
+  const opener = rows(page).first().getByRole('button', { name: 'Restore…' });
   await opener.press('Enter');
   const question = page.getByRole('dialog', { name: 'Restore a to before-upgrade?' });
   await expect(question).toHaveAccessibleDescription(/are lost\. node-3 was added since then and is removed\.$/);
@@ -112,7 +110,7 @@ test('a restore says what will be lost, begins only after it is confirmed, and l
   expect(asked).toEqual([{ lab: 'a', name: 'before-upgrade' }]);
 });
 
-test('a removed snapshot disappears from the list, and the focus stays in Results', async ({ page, show }) => {
+test('a removed snapshot disappears from the list, and the focus stays in its dialog', async ({ page, show }) => {
   let kept = [snapshot('a', 'before-upgrade'), snapshot('a', 'snapshot-1')];
   const remove = ({ name }: { readonly name: string }) => {
     kept = kept.filter((one) => one.name !== name);
@@ -120,31 +118,33 @@ test('a removed snapshot disappears from the list, and the focus stays in Result
   };
   await show({ labs, calls: { 'snapshot.list': () => Promise.resolve(kept), 'snapshot.remove': remove } });
   await choose(page, 'Show snapshots');
-  await rows(page).filter({ hasText: 'snapshot-1' }).click();
-  await page.getByRole('article', { name: 'snapshot-1' }).getByRole('button', { name: 'Remove…' }).press('Enter');
+  await rows(page).filter({ hasText: 'snapshot-1' }).getByRole('button', { name: 'Remove…' }).press('Enter');
   const question = page.getByRole('dialog', { name: 'Remove snapshot snapshot-1?' });
   await question.getByRole('button', { name: 'Remove snapshot-1' }).press('Enter');
   await expect(rows(page)).toHaveText([/before-upgrade/]);
-  await expect(page.getByRole('main')).toBeFocused();
+  await expect(page.getByRole('button', { name: 'Close' })).toBeFocused();
 });
 
 test('an empty list explains snapshots and offers to take the first one', async ({ page, show }) => {
   const asked: unknown[] = [];
   await show({ labs, calls: { 'snapshot.take': noting(asked, { runId: 'run-1', name: 'snapshot-1' }) } });
   await choose(page, 'Show snapshots');
-  await expect(page.getByRole('main')).toContainText('A snapshot saves all nodes of a at one moment');
+  await expect(page.getByRole('dialog')).toContainText('A snapshot saves all nodes of a lab at one moment');
   await page.getByRole('button', { name: 'Take snapshot' }).press('Enter');
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await expect.poll(() => asked).toEqual([{ lab: 'a' }]);
 });
 
-test('Results has the snapshots of destroyed labs, and restores them without a question', async ({ page, show }) => {
+test('Home has the snapshots of destroyed labs, and restores them without a question', async ({ page, show }) => {
   const asked: unknown[] = [];
   const list = () => Promise.resolve([snapshot('old', 'last')]);
-  await show({ calls: { 'snapshot.list': list, 'snapshot.restore': noting(asked, { runId: 'run-1' }) } }, '#/results');
+  await show({ calls: { 'snapshot.list': list, 'snapshot.restore': noting(asked, { runId: 'run-1' }) } });
+  await page.getByRole('button', { name: 'Snapshots', exact: true }).click();
   await expect(rows(page)).toHaveText([/last.*old, destroyed/]);
   await page.getByRole('button', { name: 'Remove…' }).press('Enter');
-  await expect(page.getByRole('dialog')).toContainText('old was destroyed. Without a snapshot it cannot be restored.');
+  await expect(page.getByRole('dialog', { name: /^Remove/ })).toContainText(
+    'old was destroyed. Without a snapshot it cannot be restored.',
+  );
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'Restore', exact: true }).press('Enter');
   await expect(page).toHaveURL(/#\/lab\/old$/);

@@ -17,7 +17,7 @@ test('a zone that Break kills is one fault, has the forecast effect, and takes o
   await page.getByRole('menuitem', { name: 'Kill…' }).click();
   await lab.agree(page.getByRole('dialog', { name: 'Kill zone east?' }));
   await expect(lab.verdict).toContainText('no quorum');
-  await expect(lab.incident).toContainText('Writes stopped');
+  await expect(lab.incident).toContainText('Writes have stopped');
   for (const colorScheme of ['light', 'dark'] as const)
     for (const width of [1024, 1440]) {
       await page.emulateMedia({ colorScheme });

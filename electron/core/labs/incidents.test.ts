@@ -3,19 +3,26 @@ import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { LinkState } from '../../../shared/model/link.ts';
+import type { WritingView } from '../../../shared/model/writing.ts';
 import { buildVerdictInput } from '../../../test/fakes/shared/judged.ts';
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
+import { buildWritingView } from '../../../test/fakes/shared/writing.ts';
 import { IncidentRecorder } from './incidents.ts';
 
 function opened() {
   const kept = new Map<number, StoredIncident>();
   let now = 0;
   let onView: (view: LabView) => void = () => {};
+  let showWriting: (view: WritingView) => void = () => {};
   const watch = (_lab: string, listener: typeof onView) => ((onView = listener), () => {});
   const incidents = new IncidentRecorder(
     { watch, isChangedByOtherProcess: () => false },
     async (one) => void kept.set(one.at, one),
+    (_, listener) => {
+      showWriting = listener;
+      return () => undefined;
+    },
     () => now,
   );
   let leave = incidents.track('a');
@@ -33,6 +40,7 @@ function opened() {
       now = seconds * 1000;
       onView(buildViewWithLinkFaults([cluster(['up', 'up', 'up', 'up', 'up'])], links, { warnings }));
     },
+    write: (view: Partial<WritingView>) => showWriting(buildWritingView(view)),
     reopen() {
       leave();
       leave = incidents.track('a');
@@ -136,4 +144,14 @@ it('stores nothing for the faults of a trial in another process', async () => {
   for (const seconds of [0, 20]) lab.seeLinks(seconds, ring, { code: 'experiment/running', message: 'It runs.' });
   lab.seeLinks(30, []);
   expect(await lab.kept()).toEqual([]);
+});
+
+it('stores what the client has suffered, with the writes that turn out to be lost after the repair', async () => {
+  const lab = opened();
+  const lastPause = { from: 10_000, to: 26_300 };
+  lab.see(10, 1);
+  lab.write({ lastPause });
+  lab.see(30, 0);
+  lab.write({ lastPause, lost: 37 });
+  expect(await lab.kept()).toMatchObject([{ isRepaired: true, client: { outages: [lastPause], lost: 37 } }]);
 });

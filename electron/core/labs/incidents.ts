@@ -1,5 +1,6 @@
 import { incidentGapMs, IncidentTracker } from '../../../shared/incident/incident-tracker.ts';
 import type { StoredIncident } from '../../../shared/model/incident.ts';
+import type { WritingView } from '../../../shared/model/writing.ts';
 import type { Labs } from './labs.ts';
 
 /** How often an ongoing incident is stored if only its duration has changed. */
@@ -14,8 +15,8 @@ interface TrackedLab {
 
 /**
  * Stores the incidents of the labs that are open in the app. While at least one page shows a lab, an `IncidentTracker`
- * derives the current incident from the lab's views. That incident is stored as it grows, and a last time when a new
- * incident replaces it or the watching ends.
+ * derives the current incident from the views of the lab and of Keep writing. That incident is stored as it grows, and
+ * a last time when a new incident replaces it or the watching ends.
  */
 export class IncidentRecorder {
   readonly #labs = new Map<string, TrackedLab>();
@@ -25,6 +26,7 @@ export class IncidentRecorder {
   constructor(
     private readonly labs: Pick<Labs, 'watch' | 'isChangedByOtherProcess'>,
     private readonly save: (incident: StoredIncident) => Promise<void>,
+    private readonly watchWriting: (lab: string, listener: (view: WritingView | null) => void) => () => void,
     private readonly now: () => number = Date.now,
   ) {}
 
@@ -46,8 +48,12 @@ export class IncidentRecorder {
       this.#storeIfChanged(tracked, tracker.incident, /* isFinal */ true);
     };
     tracked.openPages++;
-    if (tracked.openPages === 1)
-      tracked.stopWatching = this.labs.watch(
+    if (tracked.openPages === 1) {
+      const stopWatchingWriting = this.watchWriting(labName, (writing) => {
+        tracker.observeWriting(writing);
+        this.#storeIfChanged(tracked, tracker.incident, /* isFinal */ false);
+      });
+      const stopWatchingLab = this.labs.watch(
         labName,
         (view) => {
           const hasOtherRun = this.labs.isChangedByOtherProcess(labName);
@@ -60,9 +66,15 @@ export class IncidentRecorder {
         () => {
           // The watch has ended because the lab is gone.
           this.#labs.delete(labName);
+          stopWatchingWriting();
           finishTracking();
         },
       );
+      tracked.stopWatching = () => {
+        stopWatchingLab();
+        stopWatchingWriting();
+      };
+    }
     return () => {
       tracked.openPages--;
       if (tracked.openPages > 0) return;
@@ -85,8 +97,11 @@ export class IncidentRecorder {
     if (incident === null) return;
     const durationMs = incident.until - incident.at;
     if (durationMs < incidentGapMs) return;
-    const fingerprint = ({ at, isRepaired, isReplaced, writes, faults, reactions }: StoredIncident) =>
-      [at, isRepaired, isReplaced, writes, faults.length, reactions?.length].join();
+    const fingerprint = ({ at, isRepaired, isReplaced, writes, faults, reactions, client }: StoredIncident) =>
+      JSON.stringify([
+        [at, isRepaired, isReplaced, writes, faults.length, reactions?.length],
+        [client?.outages, client?.failedOn, client?.lost, client?.atRisk === 0],
+      ]);
     const isSameApartFromDuration = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
     const minGrowthMs = isFinal ? 1 : storeIntervalMs;
     if (isSameApartFromDuration && incident.until - lastStored.until < minGrowthMs) return;

@@ -40,7 +40,12 @@ afterEach(() => {
 function openPage(): void {
   labs.watch('a', (next) => (view = next), vi.fn(), false);
   const save = async (incident: StoredIncident) => void incidents.push(incident);
-  new IncidentRecorder(labs, save, () => Date.now()).track('a');
+  new IncidentRecorder(
+    labs,
+    save,
+    () => () => undefined,
+    () => Date.now(),
+  ).track('a');
 }
 
 /** Causes a fault, and lets the polls of the lock end only after a view has shown that fault. */

@@ -110,6 +110,9 @@
     flex: 1 1 auto;
     min-height: 72px;
   }
+  .upper:has(> :global(button)) {
+    min-height: 96px;
+  }
   .lower {
     flex: none;
     max-height: 60%;

@@ -71,7 +71,7 @@ export class IncidentState {
     const previous = stored?.startedAt === this.#dismissedStoryAt ? null : stored;
     if (view === null) return null;
     const analysis = this.#liveAnalysis;
-    const now = previous?.phase === 'recovering' ? Math.max(view.at, this.lab.presentTime) : view.at;
+    const now = previous === null || previous.phase === 'recovered' ? view.at : Math.max(view.at, this.lab.presentTime);
     const writing = this.surroundings.getWriting();
     const next = analysis && advanceStory(previous, { ...analysis, view, writing, now });
     // An equal story keeps its identity, so that not every write rebuilds the card.

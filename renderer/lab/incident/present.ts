@@ -30,7 +30,12 @@ interface CardState {
 }
 
 /** Describes the present state of a lab with an incident. @param writing null if Keep writing is off */
-export function describePresent(view: LabView, card: CardState, writing: WritingView | null, now: Millis): PresentState {
+export function describePresent(
+  view: LabView,
+  card: CardState,
+  writing: WritingView | null,
+  now: Millis,
+): PresentState {
   const { verdict, story, waits } = card;
   const listLines = (stateRisks: readonly string[]) => buildRiskLines(stateRisks, writing, story?.client?.lost);
   const text = describeWrites(view, card, writing);
@@ -44,7 +49,11 @@ export function describePresent(view: LabView, card: CardState, writing: Writing
     return {
       mark: 'run',
       text: catchingUp ?? (story.healthyAt === null ? words.awaitingHealth : words.confirmingHealth),
-      risks: [{ mark: 'run', text: isIdle ? `${text}. ${words.nothingToDo}` : `${text}.` }, ...state.risks],
+      risks: [
+        { mark: 'run', text: `${text}.` },
+        ...state.risks,
+        ...(isIdle ? [{ mark: 'run', text: words.nothingToDo } as const] : []),
+      ],
       timer: findRecoveryTimer(view),
     };
   }
@@ -63,7 +72,12 @@ function describeWrites(view: LabView, { verdict, title }: CardState, writing: W
   if (!isPossible && effect !== 'some') return headline;
   const cutOffNodes = listNodesCutFromLeader(view);
   if (cutOffNodes.length > 0) return words.cannotWriteFrom(formatNodeList(cutOffNodes));
-  const refusing = [...new Set(view.warnings.filter(isClientWarning).flatMap(({ node }) => node ?? []))];
+  const refusing = view.nodes
+    .filter(({ state, cut }) => state === 'running' && !cut)
+    .map(({ name }) => name)
+    .filter((name) =>
+      view.warnings.some((one) => one.node === name && isClientWarning(one) && one.recoversFrom === undefined),
+    );
   if (refusing.length > 0) return words.cannotWriteThrough(formatNodeList(refusing));
   if (!isPossible) return headline;
   return writing?.lastPause?.to === null ? words.clientStillFails : words.acceptsWrites;

@@ -56,7 +56,8 @@ export const homeWords = {
     needsAttentionCount: (count: number) => `${count} ${count === 1 ? 'needs' : 'need'} attention`,
     stoppedCount: (count: number) => `${count} stopped`,
     changingCount: (count: number) => `${count} changing`,
-    results: 'Results and snapshots',
+    results: 'Results',
+    snapshots: 'Snapshots',
     importFile: 'Import…',
     noLabs: 'No labs yet',
     noLabsText: (recipe: string | null) =>

@@ -166,7 +166,7 @@ export const runWords = {
       removed: 'Removed',
       remaining: 'Remaining',
       nothingRemained: 'No container, network or volume of it is left. Node images and results are kept.',
-      keptSnapshotsHint: 'You can restore the lab from them in Results.',
+      keptSnapshotsHint: 'You can restore the lab from them under Snapshots on Home.',
       closedTerminalCount: (count: number) => `${count} closed`,
       inDuration: (time: string) => `in ${time}`,
       kinds: { container: 'Containers', network: 'Networks', volume: 'Volumes', snapshot: 'Snapshots' },

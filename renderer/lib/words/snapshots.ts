@@ -25,9 +25,16 @@ export const snapshotWords = {
     nameLabel: 'Name',
     nameHelp: 'Lowercase letters, digits and hyphens. Leave it empty for the next free name.',
 
-    emptyTitle: 'No snapshots yet',
-    emptyText: (lab: string) =>
-      `A snapshot saves all nodes of ${lab} at one moment, with their disks. You can restore ${lab} to it at any time.`,
+    listTitle: (lab: string | null) => (lab === null ? 'Snapshots of all labs' : `Snapshots of ${lab}`),
+    listLead:
+      'A snapshot saves all nodes of a lab at one moment, with their disks. A restore also creates a destroyed lab again.',
+    loading: 'Loading…',
+    none: 'No snapshots yet',
+    ofDestroyedLab: (lab: string) => `${lab}, destroyed`,
+    nodeState: (node: string, state: string, isCut: boolean) => `${node} ${state}${isCut ? ', disconnected' : ''}`,
+    restore: 'Restore…',
+    restoreDestroyedLab: 'Restore',
+    remove: 'Remove…',
     interrupted: 'Interrupted: cannot be restored',
 
     restoreQuestion: (lab: string, name: string) => `Restore ${lab} to ${name}?`,

@@ -1,7 +1,10 @@
 <script lang="ts">
   import type { StoredIncident } from '../../../shared/model/incident.ts';
+  import type { ResultEntry } from '../../../shared/model/result.ts';
   import { formatTimeOfDay, formatObservedDuration } from '../../lib/format.ts';
+  import { buildResultsRoute, formatRouteHash } from '../../lib/route.svelte.ts';
   import Unbroken from '../../parts/unbroken.svelte';
+  import { describeResult } from '../describe-result.ts';
   import MarkedList from '../marked-list.svelte';
   import Part from '../part.svelte';
   import { resultWords } from '../words.ts';
@@ -11,8 +14,12 @@
    */
   interface Props {
     incident: StoredIncident;
+    /** The run of Keep writing that has measured the incident, if it is still stored. */
+    run: ResultEntry | undefined;
+    /** The lab whose results screen a link opens, or null for that of all labs. */
+    lab: string | null;
   }
-  let { incident }: Props = $props();
+  let { incident, run, lab }: Props = $props();
 
   const words = resultWords.incident;
   const headlineRows = $derived(
@@ -44,6 +51,18 @@
         <li><time class="dim">{formatTimeOfDay(at)}</time><span><Unbroken text={happened} /></span></li>
       {/each}
     </ol>
+  </Part>
+{/if}
+{#if run !== undefined}
+  {@const { title, summary, figures } = describeResult(run)}
+  <Part title={words.writingTitle}>
+    <p><a href={formatRouteHash(buildResultsRoute(lab, run.id))}>{title}</a>. {summary}</p>
+    <p class="sub">
+      {figures
+        .slice(0, 2)
+        .map(({ name, value }) => `${value} ${name.toLowerCase()}`)
+        .join(', ')}
+    </p>
   </Part>
 {/if}
 <MarkedList title={words.headlinesTitle} lines={headlineRows} />

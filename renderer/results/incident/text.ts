@@ -1,6 +1,9 @@
-import type { StoredIncident } from '../../../shared/model/incident.ts';
+import { describeClientOutcome, findLongestOutage } from '../../../shared/incident/client-outcome.ts';
+import type { ClientOutcome, StoredIncident } from '../../../shared/model/incident.ts';
+import { measureOutage } from '../../../shared/model/writing.ts';
+import { formatOutageDuration } from '../../../shared/text/duration.ts';
 import { formatTimeOfDay, formatObservedDuration } from '../../lib/format.ts';
-import type { ResultKindFormatter } from '../kind.ts';
+import type { ResultFigure, ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
 const words = resultWords.incident;
@@ -36,30 +39,70 @@ function describeEnd({ isRepaired, isReplaced, until }: StoredIncident): string 
   return isReplaced === true ? words.nextIncidentBeganAt(time) : words.stillOpenAt(time);
 }
 
+/** Says what the client has suffered, as the incident card does. Null if it was off, or has suffered nothing. */
+function describeClient({ client, until }: StoredIncident): string | null {
+  if (client === undefined) return null;
+  const outages = client.outages.map(({ from, to }) => ({ from, to: to ?? until }));
+  const isPartial = client.isPartial || client.outages.some(({ to }) => to === null);
+  return describeClientOutcome({ ...client, outages, isPartial }, () => until);
+}
+
+function listClientFigures({ outages, lost, atRisk }: ClientOutcome, until: number): readonly ResultFigure[] {
+  const longest = findLongestOutage(outages, until);
+  const { pause, lost: lostName } = resultWords.writing.figures;
+  return [
+    {
+      name: pause,
+      value: longest === undefined ? resultWords.noValue : formatOutageDuration(measureOutage(longest, until)),
+    },
+    {
+      name: lostName,
+      value: lost === 0 && atRisk === null ? resultWords.drill.unchecked : lost.toLocaleString('en-US'),
+      isBad: lost > 0,
+    },
+  ];
+}
+
 /**
- * Formats a stored incident for the Results page. The title has no duration, because an incident only records the
- * headlines, and it takes a client to measure an outage.
+ * Formats a stored incident for the Results page. Only a client can measure an outage, so without one the title has no
+ * duration.
  */
 export const incidentText: ResultKindFormatter<StoredIncident> = {
-  getOutcome: ({ headlines, faults, writes: effectOnWrites, hadSideWithoutWrites }) => {
+  getOutcome: (incident) => {
+    const { headlines, faults, client, writes: effectOnWrites, hadSideWithoutWrites } = incident;
     const worst = findWorstHeadline(headlines);
-    const severity = worst === undefined ? 'warn' : worst.ground;
+    const severity = (client?.lost ?? 0) > 0 ? 'danger' : (worst?.ground ?? 'warn');
     const cause = describeCause(faults);
     const formatTitle = effectOnWrites === 'some' && hadSideWithoutWrites ? words.oneSidedTitle : words.title;
-    const title = effectOnWrites === undefined ? cause : formatTitle(cause, effectOnWrites);
-    return { mark: severity === 'none' ? null : severity, title };
+    const implied = effectOnWrites === undefined ? cause : formatTitle(cause, effectOnWrites);
+    const unmeasured =
+      client?.isPartial === false && effectOnWrites !== 'split' && effectOnWrites !== 'no-effect'
+        ? words.noWriteFailed(cause)
+        : implied;
+    return { mark: severity === 'none' ? null : severity, title: describeClient(incident) ?? unmeasured };
   },
-  getSubject: ({ headlines }) => {
-    const worst = findWorstHeadline(headlines);
+  getSubject: (incident) => {
+    if (describeClient(incident) !== null) return describeCause(incident.faults);
+    const worst = findWorstHeadline(incident.headlines);
     return worst !== undefined && isRed(worst) ? worst.text : '';
   },
-  getSummary: (incident) => `${describeEnd(incident)} ${words.notMeasured}`,
-  listFigures: ({ faults, headlines }) => {
+  getSummary: (incident) =>
+    `${describeEnd(incident)} ${incident.client === undefined ? words.notMeasured : words.measured}`,
+  listFigures: ({ faults, headlines, client, until }) => {
     const redMs = sumShownMs(headlines.filter(isRed));
     return [
       { name: words.figures.faults, value: String(faults.length) },
       { name: words.figures.observed, value: formatObservedDuration(sumShownMs(headlines)) },
-      { name: words.figures.red, value: redMs === 0 ? words.never : formatObservedDuration(redMs), isBad: redMs > 0 },
+      // Beside a measured outage, the time of a red headline would read as a second duration of it.
+      ...(client === undefined
+        ? [
+            {
+              name: words.figures.red,
+              value: redMs === 0 ? words.never : formatObservedDuration(redMs),
+              isBad: redMs > 0,
+            },
+          ]
+        : listClientFigures(client, until)),
     ];
   },
 };

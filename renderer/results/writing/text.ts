@@ -1,5 +1,6 @@
 import type { StoredWriting } from '../../../shared/model/writing.ts';
-import { formatTimeOfDay, formatObservedDuration, formatPreciseDuration } from '../../lib/format.ts';
+import { formatOutageDuration } from '../../../shared/text/duration.ts';
+import { formatTimeOfDay, formatObservedDuration } from '../../lib/format.ts';
 import type { ResultOutcome, ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
@@ -59,7 +60,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
     { name: words.figures.lost, value: lost?.toLocaleString('en-US') ?? drillWords.unchecked, isBad: (lost ?? 0) > 0 },
     {
       name: words.figures.pause,
-      value: longestPause === null ? resultWords.noValue : formatPreciseDuration(longestPause),
+      value: longestPause === null ? resultWords.noValue : formatOutageDuration(longestPause),
     },
   ],
 };

@@ -216,8 +216,10 @@ export class ScreenServer {
     else if (name === 'runs') {
       this.#runsTopics.add(id);
       value([]);
-    } else if (name === 'history') value(this.history);
-    else if (name === 'logs' && 'long' in input) value(this.longLog);
+    } else if (name === 'history') {
+      this.#others.set(id, name);
+      value(this.#values.get(name) ?? this.history);
+    } else if (name === 'logs' && 'long' in input) value(this.longLog);
     else if (name === 'logs') {
       this.#logTopic = id;
       value(election());

@@ -40,7 +40,7 @@ export const snapshotScreens: readonly Screen[] = [
     },
     says: 'The node image and these snapshots are kept: before-upgrade',
   },
-  { name: 'snapshots', scene: saved, act: fromMenu('Show snapshots'), says: 'All nodes of a at one moment' },
+  { name: 'snapshots', scene: saved, act: fromMenu('Show snapshots'), says: 'Snapshots of a' },
   { name: 'snapshots-none', scene: { labs }, act: fromMenu('Show snapshots'), says: 'No snapshots yet' },
   { name: 'snapshot-as', scene: { labs }, act: fromMenu('Take snapshot as…'), says: 'Leave it empty' },
   {
@@ -48,15 +48,15 @@ export const snapshotScreens: readonly Screen[] = [
     scene: saved,
     act: async (page) => {
       await fromMenu('Show snapshots')(page);
-      await button('Restore…')(page);
+      await page.getByRole('button', { name: 'Restore…' }).first().click();
     },
     says: 'node-3 was added since then and is removed.',
   },
   {
     name: 'snapshot-kept',
     scene: { labs: [lab('b', ['running'])], calls: { 'snapshot.list': snapshots(snapshot('old', 'snapshot-1')) } },
-    hash: '#/results/snapshot:old:snapshot-1',
-    says: 'old was destroyed.',
+    act: button('Snapshots'),
+    says: 'old, destroyed',
   },
   {
     name: 'home-restoring',

@@ -140,6 +140,10 @@ export class SideClient {
         this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime && isMeasurable, leader);
       else if (countsFailures && isMeasurable && result !== null) this.#recordFailed(ledger, write, tracksDowntime);
     }
+    if (tracksDowntime)
+      ledger.pauses.heldBackAcknowledgementAt =
+        history.writes.find(({ n, result }) => n > this.#lastFlushedWriteNumber && result === 'acknowledged')
+          ?.endedAt ?? null;
     history.forgetUpTo(this.#lastFlushedWriteNumber - retainedWriteCount);
   }
 

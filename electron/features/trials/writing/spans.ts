@@ -46,7 +46,16 @@ export class WritePauseTracker {
   earlierPauses: readonly WritePause[] = [];
   /** The duration of the longest completed pause. */
   longestPauseMs: number | null = null;
+  /** When a write was acknowledged that is not recorded yet, because earlier writes still have no result. */
+  heldBackAcknowledgementAt: Millis | null = null;
   #lastAcknowledgedAt: Millis | null = null;
+
+  /** The latest pause, which does not go on growing once a write has been acknowledged. */
+  get shownPause(): WritePause | null {
+    const pause = this.latestPause;
+    const at = this.heldBackAcknowledgementAt;
+    return pause?.to === null && at !== null && at > pause.from ? { from: pause.from, to: at } : pause;
+  }
 
   get #isPauseOngoing(): boolean {
     return this.latestPause !== null && this.latestPause.to === null;

@@ -64,6 +64,15 @@ it('joins two pauses between which writes did not work for long', () => {
   expect(pauses.earlierPauses).toEqual([{ from: 1000, to: 4000 }]);
 });
 
+it('shows a pause as ended while its first acknowledged write waits for the results of earlier ones', () => {
+  const { pauses } = new WriteLedger();
+  pauses.recordAcknowledged(1000);
+  pauses.recordFailed(1200);
+  expect(pauses.shownPause).toEqual({ from: 1000, to: null });
+  pauses.heldBackAcknowledgementAt = 3200;
+  expect(pauses.shownPause).toEqual({ from: 1000, to: 3200 });
+});
+
 it('a history that forgets still gives each result to its write', () => {
   const history = new WriteHistory();
   const ends = [1, 2, 3].map((n) => history.recordSend(n, 0));

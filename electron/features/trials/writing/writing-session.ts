@@ -126,7 +126,7 @@ export class WritingSession {
       ...(state === 'ended' ? this.#lastRisks : { atRisk: isAtRiskCountKnown ? atRisk : null, atRiskGroups }),
       unchecked: uncheckedCount,
       clients: this.#clientPool?.listClientStatuses(isCountFresh) ?? [],
-      lastPause: pauses.latestPause,
+      lastPause: pauses.shownPause,
       ...(pauses.earlierPauses.length > 0 && { earlierPauses: pauses.earlierPauses }),
       longestPause: pauses.longestPauseMs,
       spans,

@@ -62,6 +62,7 @@ beforeEach(async () => {
   new IncidentRecorder(
     labs,
     async (one) => void incidents.set(one.at, one),
+    () => () => undefined,
     () => Date.now(),
   ).track('a');
   await seconds(1);

@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import { buildViewWithLinkFaults, partitionFaults } from '../../test/fakes/shared/linked.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
+import type { LabView } from '../model/lab.ts';
+import type { Warning } from '../model/warning.ts';
+import { computeVerdict } from '../verdict/verdict.ts';
+import { attributeFaults, type UserAct } from './acts.ts';
+import { analyseFaults, formatFaultsTitle } from './faults.ts';
+import { advanceStory, type Story } from './story.ts';
+
+const healthy = { ...buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []), createdAt: 0 };
+const degraded = { ...healthy, databases: [cluster(['up', 'up', 'silent'])] };
+const down = (...names: string[]): LabView => ({
+  ...degraded,
+  nodes: healthy.nodes.map((node, index) => ({
+    ...node,
+    zone: index === 0 ? 'west' : 'east',
+    ...(names.includes(node.name) && ({ state: 'stopped', ended: 'killed', since: 1000 } as const)),
+  })),
+});
+const stopped: Warning = { code: 'replica/stopped', node: 'node-3', message: 'It is stopped.' };
+const failed = { ...degraded, warnings: [stopped] };
+const catchingUp: LabView = {
+  ...degraded,
+  warnings: [{ ...stopped, recoversFrom: 'start' }],
+  recovering: [{ node: 'node-3', from: 'start', since: 0, until: 60_000 }],
+};
+
+/** Returns the phase and the faults after each view. The views are `stepMs` apart. */
+function play(views: readonly LabView[], { stepMs = 3000, acts = [] as readonly UserAct[] } = {}) {
+  let story: Story | null = null;
+  return views.map((shown, index) => {
+    const view = { ...shown, at: (index + 1) * stepMs };
+    const pastActs = acts.filter(({ at }) => at <= view.at);
+    const faults = attributeFaults(view, analyseFaults(view, []).faults, pastActs, []);
+    const verdict = computeVerdict(view, view.at);
+    story = advanceStory(story, { view, faults, acts: pastActs, verdict, writing: null, now: view.at });
+    return story && `${story.phase}: ${story.faults.map((one) => one.pastText ?? one.eventText).join(', ')}`;
+  });
+}
+
+it('keeps a fault through its repair until the lab has stayed healthy, and replaces it by the next', () => {
+  expect(play([healthy, down('node-3'), degraded, catchingUp, healthy, healthy, healthy, down('node-1')])).toEqual([
+    null,
+    'fault: node-3 was killed',
+    ...Array<string>(3).fill('recovering: node-3 was killed'),
+    ...Array<string>(2).fill('recovered: node-3 was killed'),
+    'fault: node-1 was killed',
+  ]);
+});
+
+it('adds what else breaks during the recovery', () => {
+  expect(play([down('node-3'), catchingUp, failed]).at(-1)).toBe('fault: node-3 was killed, It is stopped');
+});
+
+it('gives up waiting for a lab that stays unhealthy', () => {
+  expect(play([down('node-3'), degraded, degraded, degraded], { stepMs: 40_000 }).slice(2)).toEqual([
+    'recovering: node-3 was killed',
+    'fault: node-3 was killed',
+  ]);
+});
+
+it('keeps a zone as one fault while its nodes go down and come back one by one', () => {
+  expect(play([down('node-2'), down('node-2', 'node-3'), down('node-3'), degraded]).slice(1)).toEqual([
+    'fault: east was killed',
+    'fault: east was killed',
+    'recovering: east was killed',
+  ]);
+});
+
+it('keeps a partition as it was made while its links heal one by one', () => {
+  const links = partitionFaults([3], [1, 2]);
+  const views = [links, links.slice(1), []].map((left) => ({
+    ...buildViewWithLinkFaults(healthy.databases, left),
+    createdAt: 0,
+  }));
+  const act = (verb: UserAct['verb'], at: number): UserAct => ({ verb, nodes: [], title: '', at, endedAt: at });
+  expect(play(views, { acts: [act('partition', 0), act('heal', 5000)] })).toEqual([
+    'fault: node-3 was cut off',
+    'fault: node-3 was cut off',
+    'recovering: node-3 was cut off',
+  ]);
+});
+
+it('forgets a warning that was gone at once, and tells no fault of a run', () => {
+  expect(play([failed, healthy], { stepMs: 500 })).toEqual(['fault: It is stopped', null]);
+  expect(play([{ ...down('node-3'), runId: 'run-1' }, healthy])).toEqual([null, null]);
+});
+
+it('forgets the story of a lab that was restored', () => {
+  expect(play([down('node-3'), { ...healthy, createdAt: 4000 }]).at(-1)).toBeNull();
+});
+
+it('counts what is wrong with a stopped node as a part of its fault', () => {
+  const { nodes } = down('node-1', 'node-2', 'node-3');
+  const warnings = nodes.map(({ name }): Warning => ({
+    code: 'replica/stale-membership',
+    node: name,
+    message: 'Stale.',
+  }));
+  const lab = { ...degraded, nodes: nodes.map((node) => ({ ...node, zone: node.name })), warnings };
+  const { faults } = analyseFaults(lab, []);
+  expect([formatFaultsTitle(faults, nodes), faults.flatMap((fault) => fault.warnings)]).toEqual([
+    'node-1, node-2 and node-3 are down',
+    warnings,
+  ]);
+});
