@@ -89,6 +89,14 @@ export function omitButtonAdvice(fix: string, command: string, label: string): s
   if (!advice.endsWith(ending)) return advice === `\`${command}\`` ? '' : fix;
   const sentences = `${advice.slice(0, -ending.length)}.`.split(/(?<=\.) /);
   // Any other introduction, such as "To keep its data", need not be a sentence without the command.
-  const labels = [label.replace(/…$/, ''), label.replace(/ on \S+$/, '')];
-  return labels.some((one) => sentences.at(-1) === `${one}.`) ? sentences.slice(0, -1).join(' ') : fix;
+  return isSameLabel(sentences.at(-1)?.slice(0, -1) ?? '', label) ? sentences.slice(0, -1).join(' ') : fix;
 }
+
+/** Removes the introduction of each command in some advice that only repeats the label under which it is shown. */
+export const omitRepeatedLabels = (fix: string, findLabel: (command: string) => string | null): string =>
+  fix.replaceAll(/(?<=^|[.:] )([^.:`]+): (`([^`]+)`)/g, (whole, introduction: string, code: string, command: string) =>
+    isSameLabel(introduction, findLabel(command) ?? '') ? code : whole,
+  );
+
+const isSameLabel = (text: string, label: string): boolean =>
+  [label.replace(/…$/, ''), label.replace(/ on \S+$/, '')].includes(text);

@@ -1,6 +1,9 @@
 <script lang="ts">
+  import { omitRepeatedLabels } from '../../../shared/incident/warning-text.ts';
   import type { Warning } from '../../../shared/model/warning.ts';
   import { describeRepetition } from '../../../shared/text/evidence.ts';
+  import { formatRemedyTitle } from '../../../shared/text/remedy-title.ts';
+  import { parseRemedyCommand } from '../../../shared/verdict/remedy.ts';
   import RichText from '../../parts/rich-text.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { getQuoteKind } from './quote-text.ts';
@@ -23,11 +26,18 @@
       ?.find(({ node }) => node === quote?.node)
       ?.newLogLines.find(({ text }) => getQuoteKind(text) === getQuoteKind(quote?.text ?? '')),
   );
+
+  function findLabel(command: string): string | null {
+    const remedy = parseRemedyCommand(command)?.remedy;
+    return remedy === undefined ? null : formatRemedyTitle(remedy, lab.recipe?.actions ?? []);
+  }
 </script>
 
 <div class="warning" role="note">
   {#if message}<p><RichText isAdvice={isLive} {commandsWithButton} text={message} /></p>{/if}
-  {#if fix}<p><RichText isAdvice={isLive} {commandsWithButton} text={fix} /></p>{/if}
+  {#if fix}<p>
+      <RichText isAdvice={isLive} {commandsWithButton} text={isLive ? omitRepeatedLabels(fix, findLabel) : fix} />
+    </p>{/if}
   {#if quote !== undefined}<Quote
       {quote}
       caption={quotedLine && `${quote.node} · ${describeRepetition(quotedLine)}`}
