@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import type { Page } from '@playwright/test';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { explainUnhealthy } from '../../shared/verdict/health.ts';
 import { sampleChoices } from '../runner/sample.ts';
 import { expect, freshName, test, useApp } from './app.ts';
@@ -14,25 +15,39 @@ const slow = { timeout: 180_000 };
 
 /** In these recipes nobody takes over, so that writes only resume with the repair. */
 const withoutFailover = ['postgres', 'openattic', 'ovn-active-backup'];
-const withFailover = ['microovn', 'ovn-raft', 'ovn-pacemaker', 'lxd', 'incus', 'etcd', 'patroni', 'valkey'];
+const withManager = ['ovn-pacemaker', 'patroni', 'valkey'];
+const withElections = ['microovn', 'ovn-raft', 'lxd', 'incus', 'etcd'];
 
 /** A way to break the leader, and the card's repair for it. */
 interface Break {
   readonly name: string;
-  readonly inject: (lab: string, node: string) => Promise<unknown>;
+  readonly inject: (lab: string, leader: string) => Promise<unknown>;
   readonly repair: RegExp;
+  /** More than one fault takes the quorum. */
+  readonly faultCount?: number;
 }
 
+const act = (action: NodeAction) => (lab: string, node: string) => app.client.call('node.act', { lab, node, action });
+
 const breaks: readonly Break[] = [
-  {
-    name: 'kill',
-    inject: (lab, node) => app.client.call('node.act', { lab, node, action: 'kill' }),
-    repair: /^Start node-\d/,
-  },
+  { name: 'kill', inject: act('kill'), repair: /^Start node-\d/ },
   {
     name: 'partition',
     inject: (lab, node) => app.client.call('links.partition', { lab, partition: { shape: 'isolate', node } }),
     repair: /^Heal links/,
+  },
+];
+
+/** Without elections, the return of a paused or disconnected primary is a risky repair, or needs a second one. */
+const breaksWithElections: readonly Break[] = [
+  { name: 'pause', inject: act('pause'), repair: /^Resume node-\d/ },
+  { name: 'disconnect', inject: act('cut'), repair: /^Reconnect node-\d/ },
+  {
+    name: 'kill two',
+    inject: (lab, node) =>
+      Promise.all([node, node === 'node-1' ? 'node-2' : 'node-1'].map((one) => act('kill')(lab, one))),
+    repair: /^Start node-\d/,
+    faultCount: 2,
   },
 ];
 
@@ -55,16 +70,21 @@ function logViews(lab: string): () => Promise<void> {
   };
 }
 
-async function playStory(page: Page, lab: string, recipe: string, { inject, repair }: Break): Promise<void> {
+async function playStory(
+  page: Page,
+  lab: string,
+  recipe: string,
+  { inject, repair, faultCount = 1 }: Break,
+): Promise<void> {
   const { incident, strip } = new LabPage(page);
   const title = incident.getByRole('heading', { level: 2 });
   const database = (await app.client.call('recipe.list', {})).find(({ kind }) => kind === recipe)?.drills?.database;
   const leader = await leaderOf(app.client, lab, database ?? '');
   await recordCard(page);
   await inject(lab, leader);
-  const isManual = withoutFailover.includes(recipe);
+  const lastsUntilRepair = withoutFailover.includes(recipe) || faultCount > 1;
   await expect(title).toHaveText(
-    isManual ? /^Writes have stopped.* \d\d\ss/ : /^Writes (stopped|failed|went on)/,
+    lastsUntilRepair ? /^Writes have stopped.* \d\d\ss/ : /^Writes (stopped|failed|went on)/,
     slow,
   );
   const button = incident.getByRole('group', { name: 'Repairs', exact: true }).getByRole('button', { name: repair });
@@ -75,14 +95,14 @@ async function playStory(page: Page, lab: string, recipe: string, { inject, repa
   await expect.soft(title).toHaveText(/(lost|at risk)$/);
   // An alarm can also follow a recovery that was announced too early.
   await page.waitForTimeout(10_000);
-  await expectOneStory(page, { repairedAt, repairs: repair });
+  await expectOneStory(page, { repairedAt, repairs: repair, faultCount });
   const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
   if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
 }
 
-for (const recipe of sampleChoices('story', [...withFailover, ...withoutFailover]))
+for (const recipe of sampleChoices('story', [...withElections, ...withManager, ...withoutFailover]))
   for (const load of ['idle', 'busy'])
-    test(`${recipe}, ${load}: the card tells a kill and a partition, each as one story`, async ({ page }) => {
+    test(`${recipe}, ${load}: the card tells each fault and its repair as one story`, async ({ page }) => {
       test.setTimeout(1_200_000);
       const lab = await app.deploy({ recipe, name: freshName('story') });
       const stopLogging = logViews(lab);
@@ -94,7 +114,8 @@ for (const recipe of sampleChoices('story', [...withFailover, ...withoutFailover
           burners.push(
             spawn(process.execPath, ['-e', 'for (const end = Date.now() + 1_200_000; Date.now() < end; );']),
           );
-        for (const one of breaks) await test.step(one.name, () => playStory(page, lab, recipe, one));
+        for (const one of [...breaks, ...(withElections.includes(recipe) ? breaksWithElections : [])])
+          await test.step(one.name, () => playStory(page, lab, recipe, one));
       } finally {
         await stopLogging();
         await finished(app.client, (await app.client.call('lab.destroy', { lab })).runId);
