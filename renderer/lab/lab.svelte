@@ -101,7 +101,9 @@
   /** Whether a challenge hides everything that the product reports. Keep writing is not offered then. */
   const isConcealedByChallenge = $derived(lab.liveView?.concealed === true);
   /** The incident to show. A shown run explains the faults that it causes itself. */
-  const incident = $derived(showsRunOrDrill && !isLabIdle && services.incident.incident?.story === null ? null : services.incident.incident);
+  const incident = $derived(
+    showsRunOrDrill && !isLabIdle && services.incident.incident?.story === null ? null : services.incident.incident,
+  );
   const hasRightColumn = $derived(
     showsRunOrDrill ||
       services.isSidePanelOpen ||

@@ -106,7 +106,8 @@ function findNodeAct(lab: Pick<LabView, 'nodes'>, fault: IncidentFault, acts: re
         return act?.verb === 'cut' ? act : undefined;
       }
       // A stop of the whole lab also names the nodes that were down already.
-      const wasDownBefore = ({ verb, at }: UserAct) => verb === 'stop' && state === 'stopped' && (since ?? Infinity) < at - clockSlackMs;
+      const wasDownBefore = ({ verb, at }: UserAct) =>
+        verb === 'stop' && state === 'stopped' && (since ?? Infinity) < at - clockSlackMs;
       const act = ownActs.findLast((one) => one.verb !== 'cut' && one.verb !== 'reconnect' && !wasDownBefore(one));
       const verbs = state === 'paused' ? ['pause'] : ['kill', 'stop', 'restart', 'power', 'wipe', 'other'];
       // A node that went down long after the act has been started in between, by other means than Quorate.

@@ -92,7 +92,11 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
         ...fault,
         warnings: [...fault.warnings, ...rootWarnings.filter(isAbout(fault.nodes))],
       })),
-      ...buildWarningFaults(rootWarnings.filter((one) => !isAboutDownNode(one)), lab, pastEvents),
+      ...buildWarningFaults(
+        rootWarnings.filter((one) => !isAboutDownNode(one)),
+        lab,
+        pastEvents,
+      ),
     ].toSorted(compareByTime),
     explainedWarnings: otherWarnings.filter(isExplained),
     notes: unassignedWarnings.filter(isNote),
@@ -116,15 +120,16 @@ function isFailoverPastCut({ code, database: id }: Warning, { databases }: Fault
 
 /** Whether a fault is a fencing, or has only symptoms and effects, so it may be left over from another fault. */
 export const isAftermath = ({ kind, warnings, fencer }: IncidentFault): boolean =>
-  fencer !== undefined ||
-  (kind === 'warning' && warnings.every((one) => isLinkSymptom(one) || isEffectWarning(one)));
+  fencer !== undefined || (kind === 'warning' && warnings.every((one) => isLinkSymptom(one) || isEffectWarning(one)));
 
 /** Summarises faults that have ended in one line, which claims nothing about the present. */
 export function formatPastFaultsTitle([first, ...others]: readonly IncidentFault[]): string {
   if (first === undefined) return '';
   const subject = first.nodes.length === 0 ? 'The lab' : formatNodeList(first.nodes);
   const text = first.kind === 'warning' ? `${subject} had a fault` : (first.pastText ?? first.eventText);
-  return others.length === 0 ? text : `${text}, and ${others.length} more ${plural(others.length, 'fault', 'faults')} followed`;
+  return others.length === 0
+    ? text
+    : `${text}, and ${others.length} more ${plural(others.length, 'fault', 'faults')} followed`;
 }
 
 /** Summarises all faults in one line. */

@@ -25,7 +25,9 @@ export function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): r
       key: `links ${index}`,
       kind: 'links',
       nodes: [],
-      stateText: describeCutOff(sides?.[0], lab, ['is', 'are']) ?? (message.length < maxStateLength ? message : describeLinks('are')),
+      stateText:
+        describeCutOff(sides?.[0], lab, ['is', 'are']) ??
+        (message.length < maxStateLength ? message : describeLinks('are')),
       pastText: describeCutOff(sides?.[0], lab, ['was', 'were']) ?? describeLinks('were'),
       ...(sides !== null && { sides }),
       eventText: (isCut ? cutTopology : null) ?? message,
@@ -43,7 +45,11 @@ function findTwoSides(lab: Pick<LabView, 'nodes' | 'networks'>): readonly (reado
   return isComplete ? sides.groups.toSorted((a, b) => a.length - b.length) : null;
 }
 
-function describeCutOff(side: readonly string[] | undefined, { nodes }: FaultInput, verbs: [string, string]): string | null {
+function describeCutOff(
+  side: readonly string[] | undefined,
+  { nodes }: FaultInput,
+  verbs: [string, string],
+): string | null {
   if (side === undefined) return null;
   return `${formatNodesOrZones(side, nodes)} ${plural(listWholeZones(side, nodes).length || side.length, ...verbs)} cut off`;
 }

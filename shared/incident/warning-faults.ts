@@ -18,23 +18,22 @@ export function buildWarningFaults(
   events: readonly LabEvent[],
 ): readonly IncidentFault[] {
   const getKey = ({ node, code }: Warning) => `warning ${node ?? code}`;
-  return groupBy(warnings, getKey)
-    .map((causes): IncidentFault => {
-      const [first] = causes;
-      const { node, code } = first;
-      const database = databases.find(({ id }) => id === first.database);
-      const summary = summariseWarning(first, databases);
-      return {
-        key: getKey(first),
-        kind: 'warning',
-        nodes: node === undefined ? [] : [node],
-        stateText: summary ?? formatWarningTitle(first),
-        eventText: summary ?? getFirstSentence(first),
-        at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
-        warnings: causes,
-        ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
-      };
-    });
+  return groupBy(warnings, getKey).map((causes): IncidentFault => {
+    const [first] = causes;
+    const { node, code } = first;
+    const database = databases.find(({ id }) => id === first.database);
+    const summary = summariseWarning(first, databases);
+    return {
+      key: getKey(first),
+      kind: 'warning',
+      nodes: node === undefined ? [] : [node],
+      stateText: summary ?? formatWarningTitle(first),
+      eventText: summary ?? getFirstSentence(first),
+      at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
+      warnings: causes,
+      ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
+    };
+  });
 }
 
 /** Returns when the server of a warning stopped responding, or null if the present recording does not show that. */

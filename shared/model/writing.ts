@@ -170,7 +170,9 @@ export function toStoredWriting(lab: string, view: WritingView, now: Millis): St
   const { startedAt, endedAt, acknowledged, failed, atRisk, lost, unchecked, lastPause, problem } = view;
   const until = endedAt ?? now;
   const isPauseOngoing = lastPause !== null && lastPause.to === null;
-  const longestPause = isPauseOngoing ? Math.max(measureOutage(lastPause, until), view.longestPause ?? 0) : view.longestPause;
+  const longestPause = isPauseOngoing
+    ? Math.max(measureOutage(lastPause, until), view.longestPause ?? 0)
+    : view.longestPause;
   const counts = { acknowledged, failed, atRisk, lost, unchecked };
   const sleep = view.asleepMs === undefined ? {} : { asleepMs: view.asleepMs };
   return { lab, at: startedAt, until, ...sleep, hasEnded: endedAt !== null, ...counts, longestPause, problem };

@@ -90,7 +90,8 @@ function listOtherActs({ lab, faults, acts }: StoryInput, since: Millis): readon
     faults.some(
       ({ act: first, nodes, endedAt = Infinity }) =>
         first?.verb === act.verb &&
-        (act.at === first.at || (act.at > first.at && act.at < endedAt && act.nodes.some((node) => nodes.includes(node)))),
+        (act.at === first.at ||
+          (act.at > first.at && act.at < endedAt && act.nodes.some((node) => nodes.includes(node)))),
     );
   const merged: UserAct[] = [];
   for (const act of acts.filter((one) => one.endedAt >= since && !isPartOfFault(one))) {
@@ -109,7 +110,9 @@ function listOtherActs({ lab, faults, acts }: StoryInput, since: Millis): readon
 /** Lists the events of nodes and links that belong to neither an act nor a fault. */
 function listOtherEvents({ lab, faults, acts, events }: StoryInput, since: Millis): readonly Cause[] {
   const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
-  const faultyNodes = faults.flatMap(({ kind, nodes, endedAt }) => (kind === 'node' && endedAt === undefined ? nodes : []));
+  const faultyNodes = faults.flatMap(({ kind, nodes, endedAt }) =>
+    kind === 'node' && endedAt === undefined ? nodes : [],
+  );
   const lastReturnByNode = new Map(
     nodeEvents.flatMap(({ action, actor_name }, index) =>
       returnActions.includes(action) ? [[actor_name, index]] : [],
@@ -121,12 +124,20 @@ function listOtherEvents({ lab, faults, acts, events }: StoryInput, since: Milli
     time >= (at ?? seenAt ?? 0) - changeSettleMs && time < endedAt - endSlackMs;
   const isPartOfEndedFault = (event: LabEvent) =>
     !returnActions.includes(event.action) &&
-    faults.some((one) => one.kind === 'node' && one.endedAt !== undefined && one.nodes.includes(event.actor_name) && isDuring(one, getEventTime(event), 0));
+    faults.some(
+      (one) =>
+        one.kind === 'node' &&
+        one.endedAt !== undefined &&
+        one.nodes.includes(event.actor_name) &&
+        isDuring(one, getEventTime(event), 0),
+    );
   // While links are faulty, their further changes are mostly those of nodes that stop or start.
   const isPartOfLinkFault = ({ at, isDanger }: RecorderMark) =>
     faults.some((one) => one.kind === 'links' && isDuring(one, at, isDanger ? 0 : changeSettleMs));
   return [
-    ...buildRecorderMarks(nodeEvents.filter((event, index) => !isCurrent(event.actor_name, index) && !isPartOfEndedFault(event))),
+    ...buildRecorderMarks(
+      nodeEvents.filter((event, index) => !isCurrent(event.actor_name, index) && !isPartOfEndedFault(event)),
+    ),
     ...buildRecorderMarks(events.filter(({ type }) => type === 'link')).filter((mark) => !isPartOfLinkFault(mark)),
   ]
     .filter(({ at }) => at >= since && !acts.some((act) => isDuringAct(act, at)))

@@ -12,7 +12,10 @@ test.each([
   expect(explainWait({ databases: [database] }, database, failureTimeoutMs)).toMatch(expected);
 });
 
-test('does not explain a wait by a manager\'s timer that is much shorter', () => {
+test("does not explain a wait by a manager's timer that is much shorter", () => {
   const database = { ...activeBackup(['active', 'backup']), electionTimer: null, failureTimeoutMs: 20_000 };
-  expect([21_000, 26_000].map((ms) => explainWait({ databases: [database] }, database, ms) !== null)).toEqual([true, false]);
+  expect([21_000, 26_000].map((ms) => explainWait({ databases: [database] }, database, ms) !== null)).toEqual([
+    true,
+    false,
+  ]);
 });

@@ -54,7 +54,9 @@
       {#if !isSingleLine}{isRecovered ? words.at(time) : words.since(time)}{/if}
     </p>
     {#if isRecovered && incidentState.isFolded}
-      <div class="repair"><Button small={isSingleLine} onclick={() => incidentState.dismiss()}>{words.dismiss}</Button></div>
+      <div class="repair">
+        <Button small={isSingleLine} onclick={() => incidentState.dismiss()}>{words.dismiss}</Button>
+      </div>
     {/if}
   {:else if incident.subtitle !== null && !isSingleLine}
     <p class="status sub t12"><Unbroken text={incident.subtitle} /></p>

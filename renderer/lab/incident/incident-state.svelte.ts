@@ -17,10 +17,8 @@ import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { buildCardTitle, type CardTitle } from './card-title.ts';
 import { listFailoverWaits, type FailoverWait } from './running-timer.ts';
+import { storyByLab } from './story-by-lab.ts';
 import { buildIncidentTimeline, type TimelineRow } from './timeline.ts';
-
-/** The story of each lab, which outlasts a visit to another screen. */
-const storyByLab = new Map<string, Story | null>();
 
 const words = labWords.incident;
 

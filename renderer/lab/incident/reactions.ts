@@ -31,16 +31,27 @@ export function listReactions(input: StoryInput, since: Millis): readonly Reacti
 
 /** Tells the longest outage that has ended, and one that still lasts. */
 function listWriteChanges({ lab, writePauses }: StoryInput, since: Millis): readonly Reaction[] {
-  const longest = findLongestOutage(writePauses.filter(({ to }) => to !== null), lab.at);
-  return writePauses.filter((outage) => outage === longest || outage.to === null).flatMap((outage): Reaction[] => {
-    const { from, to } = outage;
-    // An outage counts from the last acknowledged write, which was just before the fault.
-    const stop: Reaction = { kind: 'writes', text: words.writesStopped, at: Math.max(from, since), icon: 'danger', outage };
-    const hasEarlierCause = from < since - changeSettleMs;
-    const text = hasEarlierCause ? words.writesResumedAfterEarlierOutage : words.writesResumed;
-    const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok', outage }];
-    return hasEarlierCause ? resumption : [stop, ...resumption];
-  });
+  const longest = findLongestOutage(
+    writePauses.filter(({ to }) => to !== null),
+    lab.at,
+  );
+  return writePauses
+    .filter((outage) => outage === longest || outage.to === null)
+    .flatMap((outage): Reaction[] => {
+      const { from, to } = outage;
+      // An outage counts from the last acknowledged write, which was just before the fault.
+      const stop: Reaction = {
+        kind: 'writes',
+        text: words.writesStopped,
+        at: Math.max(from, since),
+        icon: 'danger',
+        outage,
+      };
+      const hasEarlierCause = from < since - changeSettleMs;
+      const text = hasEarlierCause ? words.writesResumedAfterEarlierOutage : words.writesResumed;
+      const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok', outage }];
+      return hasEarlierCause ? resumption : [stop, ...resumption];
+    });
 }
 
 function listFencings({ lab, faults }: StoryInput): readonly Reaction[] {

@@ -24,12 +24,6 @@
   }
 </script>
 
-<Button
-  kind={isPrimary ? 'primary' : 'plain'}
-  {small}
-  {title}
-  busy={runningRepair !== null}
-  onclick={() => void run()}
->
+<Button kind={isPrimary ? 'primary' : 'plain'} {small} {title} busy={runningRepair !== null} onclick={() => void run()}>
   {label}
 </Button>

@@ -57,7 +57,15 @@
 
 <!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="box" data-scrolls bind:this={scrollBox} tabindex="0" role="group" aria-label={label} onscroll={updateHiddenHeadings}>
+<div
+  class="box"
+  data-scrolls
+  bind:this={scrollBox}
+  tabindex="0"
+  role="group"
+  aria-label={label}
+  onscroll={updateHiddenHeadings}
+>
   <div bind:this={content}>{@render children()}</div>
 </div>
 {#if hiddenHeadings !== null}

@@ -151,7 +151,8 @@ function isFailover(
 ): boolean {
   if (fault === undefined || leader === previous || findLeaderAt(database, events, actsFrom) !== previous) return false;
   if (fault.kind !== 'links') return fault.nodes.includes(previous);
-  if (fault.sides !== undefined) return fault.sides.some((side) => side.includes(previous) && !side.includes(leader ?? ''));
+  if (fault.sides !== undefined)
+    return fault.sides.some((side) => side.includes(previous) && !side.includes(leader ?? ''));
   return isCutFrom(
     database.replicas.find(({ node }) => node === leader),
     previous,

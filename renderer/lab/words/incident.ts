@@ -76,7 +76,8 @@ export const incidentWords = {
     /** @param database null if the lab has only one */
     waitingFor: (theRole: string, database: string | null) =>
       `Waiting for ${theRole.replace('the', 'a new')}${database === null ? '' : ` of ${database}`}`,
-    timerProgress: (elapsedMs: number, ms: number) => `${Math.floor(elapsedMs / 1000)} of ${formatOutageDuration(ms, ms % 1000 === 0)}`,
+    timerProgress: (elapsedMs: number, ms: number) =>
+      `${Math.floor(elapsedMs / 1000)} of ${formatOutageDuration(ms, ms % 1000 === 0)}`,
     failoverTimerNote: 'Nobody takes over until it expires.',
     catchingUp: (nodes: string, count: number) => `${nodes} ${plural(count, 'is', 'are')} catching up`,
     awaitingHealth: 'Waiting until the lab is healthy',

@@ -16,7 +16,10 @@
 
   const incidentState = hasIncident() ? getIncident() : null;
   /** The number of the link faults in the incident's list of faults, counted from 1. It is 0 if there are none. */
-  const faultNumber = $derived((incidentState?.incident?.faults.findIndex(({ kind, endedAt }) => kind === 'links' && endedAt === undefined) ?? -1) + 1);
+  const faultNumber = $derived(
+    (incidentState?.incident?.faults.findIndex(({ kind, endedAt }) => kind === 'links' && endedAt === undefined) ??
+      -1) + 1,
+  );
   const cuts = $derived(listCuts(canvas.layout));
 </script>
 
