@@ -63,3 +63,24 @@ test('a healthy lab shows an informational warning in a folded card', async ({ p
   await expect(incident.getByRole('blockquote')).toHaveText(quote.text);
   await expect(incident.getByText('keeps logging')).toHaveCount(1);
 });
+
+test('a healthy lab counts what it has not explained in one line, which opens the evidence', async ({ page }) => {
+  const server = await openView(page, labView(healthy));
+  const line = page.locator('[data-verdict]').getByRole('button');
+  await expect(line).toHaveCount(0);
+  const before = await nodeOn(page, 'node-2').boundingBox();
+  const unchecked = [{ subject: 'clients of OVN NB', reason: 'No client has tried OVN Northbound on node-1.' }];
+  server.push({ ...labView(healthy), evidence: wrongModeEvidence, unchecked });
+  await expect(line).toHaveText(/^Not explained: \d changed files and \d new errors · Not checked: clients of OVN NB$/);
+  expect(await nodeOn(page, 'node-2').boundingBox()).toEqual(before);
+  await line.click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog.getByRole('region', { name: 'Changed since the deploy' })).toContainText('mode 0700 → 0770');
+  await expect(dialog.getByRole('region', { name: 'New in the logs' })).toContainText('invalid permissions');
+  await expect(dialog.getByRole('region', { name: 'Not checked' })).toContainText('No client has tried');
+  await expectAccessible(page, 'the open points');
+  await dialog.getByRole('button', { name: 'Close' }).click();
+
+  server.push({ ...labView(healthy), unconfirmed: [{ code: 'member/pending', message: 'node-3 is still joining.' }] });
+  await expect(line).toHaveText('Not yet confirmed: node-3 is still joining');
+});

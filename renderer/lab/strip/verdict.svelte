@@ -1,10 +1,12 @@
 <script lang="ts">
   import { isUserRecipe } from '../../../shared/model/recipe-folder.ts';
+  import { summariseOpenPoints } from '../../../shared/text/open-points.ts';
   import { getVerdictSeverity } from '../../../shared/verdict/verdict.ts';
   import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
   import Mark from '../../parts/mark.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import TestLine from '../../recipes/test-line.svelte';
+  import OpenPoints from '../evidence/open-points.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
@@ -57,6 +59,14 @@
   const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.atTime(pastTime));
   /** A second line of the headline takes one from the detail, because a higher strip would move the nodes. */
   let titleHeight = $state(0);
+  const freeLines = $derived(titleHeight > 28 ? 1 : 2);
+  /** What the headline leaves open. If there is only one line, the detail of a trouble is more important. */
+  const openPoints = $derived(
+    lab.view === null || verdict === null || (freeLines === 1 && (severity !== 'none' || pastTime !== null))
+      ? null
+      : summariseOpenPoints(lab.view, verdict.healthy),
+  );
+  const detailLines = $derived(openPoints === null ? freeLines : freeLines - 1);
 </script>
 
 <div data-verdict class="verdict {severity}" class:roomy={isRoomy} class:long={title.length > (isRoomy ? 40 : 30)}>
@@ -70,11 +80,14 @@
     <!--
       The line reads "TIME: DETAIL" in the past, and only "DETAIL" in the present. A narrow strip hides `wide-only`.
     -->
-    <p class="detail sub t12" style:--lines={titleHeight > 28 ? 1 : 2}>
+    <p class="detail sub t12" style:--lines={detailLines} class:unseen={detailLines === 0}>
       {timePrefix}{#if hidesDetailWhenNarrow}<span class="wide-only">: {detail}{databasesNote}</span>
       {:else if timePrefix !== ''}: <Unbroken text={detail} />
       {:else}<Unbroken text={detail} /><span class="wide-only">{databasesNote}</span>{/if}
     </p>
+    {#if openPoints !== null && lab.view !== null}
+      <p class="points sub t12"><OpenPoints view={lab.view} summary={openPoints} /></p>
+    {/if}
     {#if lab.recipe?.version !== undefined && isUserRecipe(lab.recipe)}
       <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>
     {/if}
@@ -136,6 +149,7 @@
   .verdict:has(.test) {
     min-height: 83px;
   }
+  .points,
   .test {
     display: flex;
   }

@@ -20,6 +20,11 @@ export const screenWords = {
     lastKnownValues: 'Last known values',
   },
 
+  openPoints: {
+    title: 'What the headline leaves open',
+    lead: 'These are observations, and need not be faults.',
+    close: 'Close',
+  },
   strip: {
     accessibleName: 'Quorum',
     accessibleNameAt: (at: number) => `Quorum at ${formatTimeOfDay(at)}`,
