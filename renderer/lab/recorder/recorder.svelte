@@ -113,7 +113,7 @@
       {/if}
     {/if}
   </div>
-  <Tracks {timeWindow} {lanes} {writeLanes} {drill} {marks} {eventsAtCursor} onStepToEvent={stepToEvent} {firstEventAt}>
+  <Tracks {timeWindow} {lanes} {writeLanes} {drill} {eventsAtCursor} onStepToEvent={stepToEvent} {firstEventAt}>
     {#if isHiddenByChallenge}<p class="empty">{words.hiddenByChallenge}</p>
     {:else if isEmpty}
       <p class="empty">

@@ -7,7 +7,7 @@
   import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { formatAxisTimes, type RecorderMark } from './axis.ts';
+  import { formatAxisTimes } from './axis.ts';
   import DrillLanes from './drill-lanes.svelte';
   import { fitBarLabel } from './framing.ts';
   import type { RecorderLane } from './lanes.ts';
@@ -29,7 +29,6 @@
     writeLanes: readonly Writes[];
     /** The drill that is shown, whose writes and pings get their own lanes, or null. */
     drill: DrillView | null;
-    marks: readonly RecorderMark[];
     eventsAtCursor: readonly LabEvent[];
     /** Null if there are no events. */
     firstEventAt: number | null;
@@ -38,8 +37,7 @@
     /** The text shown over an empty recording. */
     children?: Snippet;
   }
-  let { timeWindow, lanes, writeLanes, drill, marks, eventsAtCursor, firstEventAt, onStepToEvent, children }: Props =
-    $props();
+  let { timeWindow, lanes, writeLanes, drill, eventsAtCursor, firstEventAt, onStepToEvent, children }: Props = $props();
 
   const lab = getLab();
   const words = labWords.recorder;
