@@ -1,3 +1,4 @@
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
@@ -50,8 +51,16 @@ const isApiServing = (request: NodeActionRequest): boolean => listNodesServingAp
  * Whether the node's replica of the database responds. Without quorum it still responds, although the daemon serves no
  * API requests.
  */
-const isReplicaResponding = (request: NodeActionRequest): boolean =>
+const isReplicaResponding = (request: Pick<NodeActionRequest, 'view' | 'node'>): boolean =>
   findDqliteDatabase(request.view)?.replicas.some(({ node, answers }) => node === request.node && answers) === true;
+
+/** Whether too few voters would respond even with this node, so that its daemon cannot become ready yet. */
+function lacksQuorumAfterStart({ view, node }: NodeActionRequest): boolean {
+  const database = findDqliteDatabase(view);
+  if (database === undefined) return false;
+  const { state, members, voting, needed } = getQuorum(database);
+  return state === 'lost' && voting.length + Number(members.includes(node)) < needed;
+}
 
 const isNodeRunning = (request: NodeActionRequest): boolean =>
   request.resources.nodes.some(({ node, state }) => node === request.node && state === 'running');
@@ -100,19 +109,23 @@ export function buildDaemonActions(dialect: LxdDialect): readonly RecipeAction[]
       plan: (request) => {
         const { node } = request;
         const labDialect = getLabDialect(dialect, request);
+        const title = `Start the daemon of ${node}`;
+        const commands = [...startLxdDaemon(labDialect, node), daemonCommand(labDialect, node, 'resume')];
+        if (!lacksQuorumAfterStart(request))
+          return [
+            commandsStep('start', title, [[...commands, waitReadyCommand(dialect, node, 60)]], { timeout: 100_000 }),
+          ];
         return [
-          commandsStep(
-            'start',
-            `Start the daemon of ${node}`,
-            [
-              [
-                ...startLxdDaemon(labDialect, node),
-                daemonCommand(labDialect, node, 'resume'),
-                waitReadyCommand(dialect, node, 60),
-              ],
-            ],
-            { timeout: 100_000 },
-          ),
+          commandsStep('start', title, [commands]),
+          {
+            kind: 'wait',
+            id: 'replica',
+            title: `Wait until ${node} responds. It serves clients once there is a quorum`,
+            node,
+            timeout: 60_000,
+            unmet: (view) => (isReplicaResponding({ view, node }) ? null : `${node} does not respond`),
+            exportedCommands: [],
+          },
         ];
       },
     }),
