@@ -35,6 +35,7 @@ export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
         freezeScript: `pkill -STOP -x ${daemonProcessName}`,
       }),
       ...memberTroubles(dialect),
+      ...resourceTroubles(dialect),
       ...certificateTroubles(dialect),
       ...networkTroubles(dialect),
       ...mountTroubles(dialect),
@@ -131,12 +132,50 @@ function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
       claims: [noFinishOffered],
     },
     {
+      name: 'all-daemons-stopped',
+      title: 'The daemons of all members are stopped',
+      stage: [{ on: 'all', run: scripts.stop }],
+      says: { code: 'database/no-quorum' },
+      expect: 'no-writes',
+    },
+    {
       name: 'only-voter-lost',
       title: 'Of two members, the only voter is lost',
       nodes: 2,
       stage: [{ on: 'leader', act: 'kill' }],
       says: { code: 'database/no-quorum', texts: ['Start node-', 'recover-quorum'] },
       expect: 'no-writes',
+    },
+  ];
+}
+
+/** Returns the troubles with networks and other objects, which only the product's own diagnosis reveals. */
+function resourceTroubles(dialect: LxdDialect): readonly Trouble[] {
+  const { client } = dialect;
+  const { crash, start, waitUntilReady } = buildLxdFaultScripts(dialect);
+  const addParent = 'ip link add uplink0 type bridge';
+  const restart = `${crash}; sleep 1; ${start}; ${waitUntilReady}`;
+  return [
+    {
+      name: 'network-unavailable',
+      title: 'The parent interface of a network is missing on a member that has restarted',
+      stage: [
+        { on: 'all', run: addParent },
+        {
+          on: 'leader',
+          run: `for name in $leader $follower $other; do ${client} network create UPLINK --type physical parent=uplink0 --target $name; done
+${client} network create UPLINK --type physical`,
+        },
+        { on: 'follower', run: `ip link delete uplink0; ${restart}` },
+      ],
+      says: {
+        about: 'follower',
+        code: 'product/diagnosis',
+        texts: ['UPLINK', 'Network unavailable'],
+        quote: 'uplink0',
+      },
+      mend: [{ on: 'follower', run: `${addParent}; ${restart}` }],
+      expect: 1,
     },
   ];
 }

@@ -1,3 +1,4 @@
+import { headlineHas } from '../../../../core/recipes/troubles/claims.ts';
 import { nodeTroubles } from '../../../../core/recipes/troubles/common.ts';
 import type {
   ExpectedVerdict,
@@ -222,6 +223,37 @@ const backupTroubles: readonly Trouble[] = [
   },
 ];
 
+/** A node's address on the second link ends in 1 and the last byte of its first address, e.g. `.112` for `.12`. */
+const changeLinkRoutesScript = (verb: 'add' | 'delete') =>
+  `for peer in $leaderAddress $otherAddress; do ip route ${verb} blackhole "\${peer%.*}.1\${peer##*.}"; done`;
+
+/** Troubles of the cluster's own programs, during which clients can still write. */
+const clusterTroubles: readonly Trouble[] = [
+  {
+    name: 'detached',
+    title: 'The cluster software is stopped on all nodes, and has left the databases running',
+    stage: [
+      buildConfigurationStep('pcs property set maintenance-mode=true'),
+      { on: 'all', run: 'systemctl stop pacemaker corosync' },
+    ],
+    says: { about: 'all', code: 'replica/stopped', texts: ['Corosync'] },
+    claims: [headlineHas('Clients can write')],
+  },
+  {
+    name: 'second-link-blocked',
+    title: 'One node cannot reach the others on the second link of Corosync',
+    stage: [
+      { on: 'all', run: 'ip address add "${address%.*}.1${address##*.}/24" dev eth0' },
+      buildConfigurationStep(`linkAddress() { echo "\${1%.*}.1\${1##*.}"; }
+pcs cluster link add "$leader=$(linkAddress $leaderAddress)" "$follower=$(linkAddress $followerAddress)" "$other=$(linkAddress $otherAddress)"`),
+      { on: 'follower', run: changeLinkRoutesScript('add') },
+    ],
+    says: { about: 'follower', code: 'product/diagnosis', texts: ['link 1 disconnected'] },
+    mend: [{ on: 'follower', run: changeLinkRoutesScript('delete') }],
+    expect: 1,
+  },
+];
+
 /** Declares a trouble that a command on the load balancer (the role `entry`) causes, and that stops all writes. */
 const balancerTrouble = (name: string, title: string, script: string, expectedWarning: ExpectedWarning): Trouble => ({
   name,
@@ -257,6 +289,7 @@ export const pacemakerTroubles: RecipeTroubles = {
     ...failoverTroubles,
     ...outageTroubles,
     ...backupTroubles,
+    ...clusterTroubles,
     ...balancerTroubles,
     ...pacemakerQuorumTroubles,
     ...pacemakerPromotionTroubles,
