@@ -31,4 +31,6 @@ export interface TunnelView {
    * - `unknown`: the tunnel was not tested yet, or one of the nodes does not respond.
    */
   readonly state: 'up' | 'half' | 'down' | 'unknown';
+  /** Set if the tunnel is `up`, but loses packets of the workloads' MTU: their size in bytes. */
+  readonly lostPacketBytes?: number;
 }

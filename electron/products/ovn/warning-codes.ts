@@ -5,6 +5,7 @@ export const chassisWarnings: WarningCodes = {
   'chassis/not-working': 'ovn-controller or Open vSwitch does not work on a node, or changes do not reach it.',
   'port/unbound': 'The workload port of a member is not connected.',
   'tunnel/down': 'Packets do not cross a tunnel, although both nodes run.',
+  'tunnel/mtu': "Small packets cross a tunnel, but those of the workloads' MTU are lost.",
 };
 
 const centralWarnings: WarningCodes = {

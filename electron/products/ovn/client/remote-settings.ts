@@ -6,13 +6,19 @@ import { parseEndpoint, splitRemotes } from '../observe/routes/endpoints.ts';
 /** The keys in `external_ids` of Open vSwitch that hold the server addresses of each database. */
 export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
 
-/** Formats the shell command that sets a key in `external_ids` of a node's Open vSwitch. */
-export const formatSetExternalIdCommand = (key: string, value: string): string =>
-  formatShellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${value}`]);
+/** Formats the shell command that sets keys in `external_ids` of a node's Open vSwitch. */
+export const formatSetExternalIdsCommand = (settings: readonly (readonly [key: string, value: string])[]): string =>
+  formatShellLine([
+    'ovs-vsctl',
+    'set',
+    'open_vswitch',
+    '.',
+    ...settings.map(([key, value]) => `external_ids:${key}=${value}`),
+  ]);
 
 /** Formats the shell command that sets one of {@link remoteKeys} on a node. */
 export const formatSetRemotesCommand = (id: keyof typeof remoteKeys, remotes: string): string =>
-  formatSetExternalIdCommand(remoteKeys[id], `"${remotes}"`);
+  formatSetExternalIdsCommand([[remoteKeys[id], `"${remotes}"`]]);
 
 /**
  * Formats the client addresses of all servers of a database as a list like that in `ovn-remote`. Returns null while one

@@ -13,6 +13,7 @@ import {
 } from '../info.ts';
 import { waitForExitCommand } from '../../../core/recipes/commands.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
+import { restoreChassisAction } from '../restore-chassis.ts';
 import { addWorkloadAction } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
@@ -244,7 +245,7 @@ export const microovn = defineRecipe({
   planRemoveMember: planMicroovnRemoveMember,
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
   buildIdleWaitCommand: waitForExitCommand('microovn', 90),
-  actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
+  actions: [addWorkloadAction('microovn.'), restoreChassisAction('microovn.'), microovnRecoverAction],
   // The leader kicks an offline voter out of MicroOVN's own database, and that member returns as a stand-by or spare.
   readStoredMembership: async (operator, request) =>
     request.databaseId === clusterDatabase.id

@@ -170,7 +170,7 @@ class OvnWatch implements ProductWatch {
       findQuote,
     );
     const { databases } = northd;
-    const chassisNodes = logical.chassis.map((view) => ({ name: view.name, node: this.#findChassisNode(view) }));
+    const chassisNodes = logical.chassis.map((view) => ({ ...view, node: this.#findChassisNode(view) }));
     const nodesWithChassis = new Set(chassisNodes.map(({ node }) => node));
     const { tunnels, warnings: chassisWarnings } = this.#evaluateChassis(
       { networkState, databases, chassisNodes, members },
@@ -237,7 +237,7 @@ class OvnWatch implements ProductWatch {
     }: {
       readonly networkState: ReturnType<NetworkReader['read']>;
       readonly databases: readonly DatabaseView[];
-      readonly chassisNodes: readonly { readonly name: string; readonly node: string | null }[];
+      readonly chassisNodes: readonly (ChassisView & { readonly node: string | null })[];
       readonly members: readonly ProductMember[] | null;
     },
     findQuote: FindQuote,
@@ -248,13 +248,17 @@ class OvnWatch implements ProductWatch {
     if (this.#chassis === null) return { tunnels: [], warnings: [] };
     return this.#chassis.evaluate(
       {
-        listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
+        listChassis: (node) => chassisNodes.filter((one) => one.node === node),
         chassisLags,
         northdVersion,
         expectedSouthboundAddresses: southbound === undefined ? null : formatAllRemotes(southbound),
         southboundWorks,
-        isChassisEnabled: (node) =>
-          members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
+        isChassisEnabled: (node) => {
+          if (members === null) return null;
+          if (!['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one))) return false;
+          // The services of a member are listed before its join has started them.
+          return members.some(({ member }) => member.name === node && member.joining === true) ? null : true;
+        },
       },
       findQuote,
     );

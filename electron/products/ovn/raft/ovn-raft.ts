@@ -14,6 +14,7 @@ import {
   openVswitchPrivileges,
 } from '../info.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
+import { restoreChassisAction } from '../restore-chassis.ts';
 import { addWorkloadAction } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
@@ -133,7 +134,12 @@ export const ovnRaft = defineRecipe({
   planDeploy: planOvnRaftDeploy,
   planAddMember: planOvnRaftAddNode,
   planRemoveMember: planOvnRaftRemoveNode,
-  actions: [addWorkloadAction(/* programPrefix */ ''), renewOvnCertificateAction, ovnRaftRecoverAction],
+  actions: [
+    addWorkloadAction(/* programPrefix */ ''),
+    restoreChassisAction(''),
+    renewOvnCertificateAction,
+    ovnRaftRecoverAction,
+  ],
   readStoredMembership: createOvsdbMembershipReader((id) => getRaftDatabaseFile({ id })),
   versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),

@@ -83,14 +83,15 @@ function findActiveChassis({ activeOn: recordedChassis, gateways: candidates }: 
 }
 
 /**
- * Marks each hop that the packet would reach through a broken tunnel as stopping it. A tunnel is needed wherever the
- * packet moves to another node, except across a switch with a localnet port, which uses the physical network.
+ * Returns for each hop the tunnel through which the packet reaches it, with its ends in the packet's direction. A
+ * tunnel is needed wherever the packet moves to another node, except across a switch with a localnet port, which uses
+ * the physical network.
  */
-export function stopAtBrokenTunnels(
+function listTunnelsByHop(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[],
-  hops: readonly HopDraft[],
-): readonly HopDraft[] {
+  hops: readonly Pick<HopDraft, 'id' | 'node'>[],
+): readonly (TunnelView | null)[] {
   const localnetSwitchIds = new Set(
     network.switches.filter(({ ports }) => ports.some(({ type }) => type === 'localnet')).map(({ id }) => id),
   );
@@ -99,20 +100,38 @@ export function stopAtBrokenTunnels(
   return hops.map((hop) => {
     const [from, to] = [currentNode, hop.node];
     currentNode = localnetSwitchIds.has(hop.id) ? null : (to ?? currentNode);
-    const needsNoTunnel = from === null || to === null || from === to;
-    const mayStopAlready = hop.stopsPacket === true || hop.stopsPacket === 'maybe';
-    if (needsNoTunnel || mayStopAlready) return hop;
-    const tunnelFault = describeTunnelFault(tunnels, from, to);
-    return tunnelFault === null ? hop : { ...hop, text: tunnelFault, stopsPacket: true };
+    if (from === null || to === null) return null;
+    const tunnel = tunnels.find((one) => [from, to].includes(one.from) && [from, to].includes(one.to));
+    return tunnel === undefined ? null : { ...tunnel, from, to };
   });
 }
 
-/** Describes what is wrong with the tunnel between two nodes, or returns null if it is not known to be broken. */
-function describeTunnelFault(tunnels: readonly TunnelView[], from: string, to: string): string | null {
-  const tunnelEnds = [from, to];
-  const state = tunnels.find((one) => tunnelEnds.includes(one.from) && tunnelEnds.includes(one.to))?.state;
-  if (state !== 'down' && state !== 'half') return null;
-  return `The tunnel between ${from} and ${to} ${state === 'down' ? 'is down' : 'is only set up on one of them'}`;
+/** Marks each hop that the packet would reach through a broken tunnel as stopping it. */
+export function stopAtBrokenTunnels(
+  network: LogicalNetwork,
+  tunnels: readonly TunnelView[],
+  hops: readonly HopDraft[],
+): readonly HopDraft[] {
+  const tunnelsByHop = listTunnelsByHop(network, tunnels, hops);
+  return hops.map((hop, index) => {
+    const { from, to, state } = tunnelsByHop[index] ?? {};
+    const mayStopAlready = hop.stopsPacket === true || hop.stopsPacket === 'maybe';
+    if (mayStopAlready || (state !== 'down' && state !== 'half')) return hop;
+    const text = `The tunnel between ${from} and ${to} ${state === 'down' ? 'is down' : 'is only set up on one of them'}`;
+    return { ...hop, text, stopsPacket: true };
+  });
+}
+
+/** Describes the first tunnel on a path that only passes small packets, or returns null if there is none. */
+export function describeSizeLimit(
+  network: LogicalNetwork,
+  tunnels: readonly TunnelView[],
+  hops: readonly Pick<HopDraft, 'id' | 'node'>[],
+): string | null {
+  const tunnel = listTunnelsByHop(network, tunnels, hops).find((one) => one?.lostPacketBytes !== undefined);
+  return tunnel == null
+    ? null
+    : `the tunnel between ${tunnel.from} and ${tunnel.to} loses packets of the workloads' MTU, ${tunnel.lostPacketBytes} bytes`;
 }
 
 /**

@@ -18,6 +18,7 @@ import { tracePacketAndReply, type PacketTraceResult } from './trace-packet-and-
 import { listCapturePoints } from './capture-points.ts';
 import { buildTraceProbe, type TraceProbe } from './probe.ts';
 import { sendPacket, type PacketArrival } from './send-packet.ts';
+import { describeSizeLimit } from './chassis.ts';
 import { describeUnsentPacket, describeSentPacket } from './sent-packet.ts';
 import { buildInitialTraceArgs, type OvnTrace } from './simulate.ts';
 import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.ts';
@@ -109,6 +110,13 @@ export class Networks {
         typeof arrival === 'object' && 'unsentReason' in arrival
           ? describeUnsentPacket(arrival.unsentReason)
           : describeSentPacket(labState.network, simulatedTrace.hops, probe, arrival);
+    }
+    // The traced packet and the real one are small, and so say nothing about the rest of a connection.
+    const sizeLimit = describeSizeLimit(labState.network, onlyRules ? [] : labState.view.tunnels, simulatedTrace.hops);
+    if (sizeLimit !== null && simulatedTrace.verdict === 'works') {
+      const headline = `${simulatedTrace.headline} if it is small: ${sizeLimit}`;
+      simulatedTrace = { ...simulatedTrace, verdict: 'unknown', headline };
+      if (sent?.arrived === true) sent = { ...sent, text: `${sent.text} It was a small one.` };
     }
     const { protocol, port, source, destination } = probe;
     return {

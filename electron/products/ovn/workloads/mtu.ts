@@ -6,7 +6,7 @@ import { nodeCommand } from '../../../core/recipes/commands.ts';
  * The bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's
  * Ethernet header 14.
  */
-const tunnelOverheadBytes = 58;
+export const tunnelOverheadBytes = 58;
 
 /**
  * Builds a command that lowers the MTU of all workloads of a node, to leave room for the tunnel headers. Otherwise

@@ -93,7 +93,10 @@ export function buildPlugCommands(
 }
 
 /** Builds a command that waits until ovn-controller has bound a workload's port and installed the flows. */
-export const waitUntilInstalledCommand = (programPrefix: OvnProgramPrefix, { name, node }: Workload): NodeCommand =>
+export const waitUntilInstalledCommand = (
+  programPrefix: OvnProgramPrefix,
+  { name, node }: Pick<Workload, 'name' | 'node'>,
+): NodeCommand =>
   nodeCommand(
     node,
     `${programPrefix}ovs-vsctl`,

@@ -4,7 +4,7 @@ import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { ObservedLab, ProductWatch, SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { findNodeAddress } from '../../../../engines/nodes/addresses.ts';
-import { formatSetExternalIdCommand } from '../../client/remote-settings.ts';
+import { formatSetExternalIdsCommand } from '../../client/remote-settings.ts';
 import { getDatapathType } from '../../datapath.ts';
 
 const pollIntervalMs = 3000;
@@ -41,7 +41,7 @@ export function withTunnelAddressWarnings(lab: ObservedLab, watch: ProductWatch)
         if (problem === null || underlayAddress === null) return [];
         const isExplained = warnings.some((one) => one.node === node && one.code === 'tunnel/down');
         if (isExplained || !hasPersisted(`tunnel address ${node}`, debounceMs)) return [];
-        const command = formatSetExternalIdCommand('ovn-encap-ip', underlayAddress);
+        const command = formatSetExternalIdsCommand([['ovn-encap-ip', underlayAddress]]);
         const { name } = lab.request;
         return [
           {

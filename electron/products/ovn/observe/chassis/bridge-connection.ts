@@ -9,6 +9,7 @@ import {
   buildPacketOut,
   parsePortStatsReply,
   type OpenFlowMessage,
+  type ReceivedCounts,
 } from './openflow.ts';
 import { toWireError } from '../../../../../shared/errors.ts';
 
@@ -18,12 +19,18 @@ const emptyBuffer = Buffer.alloc(0);
 /** A range of EtherTypes that no protocol uses: 0xf000 to 0xfeff. */
 const unassignedEtherTypes = { first: 0xf000, count: 0xf00 };
 
+/** A frame to send out of an OpenFlow port. */
+export interface ProbeFrame {
+  readonly port: number;
+  readonly payloadBytes: number;
+}
+
 /** The operations on an Open vSwitch bridge that the tunnel probe needs. Neither call rejects. */
 export interface ProbeBridge {
-  /** Sends a frame out of these OpenFlow ports. @returns false if the bridge did not respond */
-  sendFrame(ports: readonly number[]): Promise<boolean>;
-  /** Returns how many packets each of these ports has received, or null if the bridge did not respond. */
-  readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
+  /** Sends these frames, the largest first. @returns false if the bridge did not respond */
+  sendFrames(frames: readonly ProbeFrame[]): Promise<boolean>;
+  /** Returns what each of these ports has received, or null if the bridge did not respond. */
+  readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, ReceivedCounts> | null>;
 }
 
 /**
@@ -58,14 +65,19 @@ export class BridgeConnection implements ProbeBridge {
     return this.#nextTransactionId;
   }
 
-  async sendFrame(ports: readonly number[]): Promise<boolean> {
-    // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different EtherType,
-    // so that it matches no cached flow.
-    const etherType = unassignedEtherTypes.first + (this.#etherTypeCounter++ % unassignedEtherTypes.count);
-    return (await this.#call(openFlowMessageType.packetOut, [buildPacketOut(ports, etherType)])) !== null;
+  async sendFrames(frames: readonly ProbeFrame[]): Promise<boolean> {
+    const sizes = [...new Set(frames.map(({ payloadBytes }) => payloadBytes))].toSorted((a, b) => b - a);
+    const requests = sizes.map((size) => {
+      // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different EtherType,
+      // so that it matches no cached flow.
+      const etherType = unassignedEtherTypes.first + (this.#etherTypeCounter++ % unassignedEtherTypes.count);
+      const ports = frames.filter(({ payloadBytes }) => payloadBytes === size).map(({ port }) => port);
+      return buildPacketOut(ports, etherType, size);
+    });
+    return (await this.#call(openFlowMessageType.packetOut, requests)) !== null;
   }
 
-  async readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null> {
+  async readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, ReceivedCounts> | null> {
     const replies = await this.#call(openFlowMessageType.multipartRequest, ports.map(buildPortStatsRequest));
     if (replies === null) return null;
     const statsReplies = replies.filter(({ type }) => type === openFlowMessageType.multipartReply);

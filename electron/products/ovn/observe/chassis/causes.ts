@@ -1,4 +1,4 @@
-import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { adviseUnknownCause, explainError } from '../../../../core/recipes/causes.ts';
 import {
   adviseClusterStateReset,
@@ -11,11 +11,12 @@ import {
 import type { OvnDaemon } from '../daemons/daemon-process.ts';
 import type { TimedNode } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
+import type { SwitchInterface } from './interfaces.ts';
 import type { ChassisSettings } from './settings.ts';
 import type { ChassisDaemon, ChassisFault } from './source.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { isOlderRelease, upgradeAdvice } from '../versions.ts';
-import { formatSetExternalIdCommand } from '../../client/remote-settings.ts';
+import { suggestSettingsRepair, type BrokenPart } from './settings-repair.ts';
 import type { KnownNodes } from '../../../../core/recipes/service-commands.ts';
 
 /** The observed state of a node that should work as a chassis, and is running and connected to its networks. */
@@ -26,10 +27,13 @@ export interface ChassisFacts extends TimedNode {
   readonly isRegistered: boolean;
   /** The name under which the Southbound lists a chassis on this node, or null if it lists none. */
   readonly nameInSouthbound: string | null;
+  /** The tunnel address with which the Southbound lists that chassis. */
+  readonly encapIpInSouthbound?: string | undefined;
   /** If the chassis is behind, the last `nb_cfg` sequence number that it has confirmed. Null if it is up to date. */
   readonly laggingCfg: number | null;
   /** The node's ovn-controller settings, or null while they are unknown. */
   readonly settings: ChassisSettings | null;
+  readonly interfaces: readonly SwitchInterface[];
   /** The node's address on the underlay network, which carries the tunnels. */
   readonly underlayAddress: string | null;
   /** The version of its ovn-controller, e.g. `25.03.0`. */
@@ -55,6 +59,8 @@ export interface ChassisContext {
  */
 export type ChassisProblem =
   | ChassisFault
+  // Its Open vSwitch has none of OVN's settings.
+  | { readonly kind: 'wiped' }
   // The Southbound does not list the chassis.
   | { readonly kind: 'unregistered' }
   // Its tunnel settings are missing or invalid.
@@ -92,14 +98,20 @@ export function explainChassis(
     const quote = findQuote(node, daemons.controller.log, patterns);
     return { ...(repair ?? adviseUnknownCause()), ...(quote !== null && { quote }) };
   };
+  const suggestRepair = (brokenPart: BrokenPart) => suggestSettingsRepair(context, node, brokenPart);
   switch (problem.kind) {
+    case 'wiped':
+      return {
+        message: `Open vSwitch on ${node} has lost all settings of OVN, as after the loss of its database conf.db. The node no longer works as a chassis.`,
+        ...advise(labName, 'Restore them, and its workloads', actionRemedy('restore-chassis', node)),
+      };
     case 'paused':
       return {
         message: `ovn-controller on ${node} is paused. ${staleFlowsEffect}`,
         ...adviseCommand(labName, 'Resume it', node, 'ovn-appctl -t ovn-controller debug/resume'),
       };
     case 'disconnected': {
-      const remoteRepair = suggestRemoteRepair(context, chassis);
+      const remoteRepair = suggestRepair('connection');
       const advice = () => adviseClusterStateReset(labName, node, 'ovn-controller', 'sb');
       const quote = findQuote(node, daemons.controller.log, [staleServerPattern, ...connectionLogPatterns]);
       return {
@@ -112,32 +124,29 @@ export function explainChassis(
     case 'unregistered':
       return {
         message: `${node} is not registered as a chassis in OVN SB.`,
-        ...quoteAndAdvise(
-          commitLogPatterns,
-          suggestSystemIdRepair(labName, chassis) ?? suggestEncapRepair(context, node),
-        ),
+        ...quoteAndAdvise(commitLogPatterns, suggestRepair('other') ?? suggestRepair('tunnels')),
       };
     case 'unconfigured':
       return {
         message: `ovn-controller on ${node} lacks the settings of its tunnels. ${staleFlowsEffect}`,
-        ...quoteAndAdvise([/Need to specify/, /Unknown encap|No supported encaps/], suggestEncapRepair(context, node)),
+        ...quoteAndAdvise([/Need to specify/, /Unknown encap|No supported encaps/], suggestRepair('other')),
       };
     case 'taken-address':
       return {
         message: `ovn-controller on ${node} has the tunnel address of ${problem.owner}, which OVN SB allows only once.`,
-        ...quoteAndAdvise(commitLogPatterns, suggestEncapRepair(context, node)),
+        ...quoteAndAdvise(commitLogPatterns, suggestRepair('tunnels')),
       };
     case 'other-bridge':
       return {
         message: `ovn-controller on ${node} does not program br-int. ${staleFlowsEffect}`,
-        ...suggestSetting(labName, chassis, 'ovn-bridge', 'br-int', 'the workloads of this lab are on br-int'),
+        ...suggestRepair('other'),
       };
     case 'behind':
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.confirmedCfg}, behind that of OVN SB.`,
         ...quoteAndAdvise(
           [/mismatch with northd version/, ...commitLogPatterns, /\|rconn\b.*\|WARN\|/],
-          suggestRemoteRepair(context, chassis),
+          suggestRepair('connection'),
         ),
       };
     case 'other-version':
@@ -186,52 +195,9 @@ export function explainChassis(
   }
 }
 
-/**
- * Returns advice that shows the current value of a chassis setting, gives the `reason` why it is wrong, and offers to
- * correct it.
- */
-function suggestSetting(
-  labName: string,
-  { node, settings }: ChassisFacts,
-  key: string,
-  correctValue: string,
-  reason: string,
-): Advice {
-  const command = formatSetExternalIdCommand(key, correctValue);
-  return adviseCommand(
-    labName,
-    `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${reason}. Set it`,
-    node,
-    command,
-  );
-}
-
 /** Returns advice whose remedy is to type a shell command on a node. */
 function adviseCommand(labName: string, instruction: string, node: string, command: string): Advice {
   return advise(labName, instruction, { do: 'type', node, command });
-}
-
-/**
- * Suggests a repair if a node's tunnel settings are missing or wrong: `ovn-encap-ip` must be its underlay address, and
- * `ovn-encap-type` geneve. Returns null if they are correct or unknown.
- */
-export function suggestEncapRepair({ labName, allChassis }: ChassisContext, node: string): Advice | null {
-  const chassis = allChassis.find((each) => each.node === node);
-  if (chassis?.settings == null || chassis.underlayAddress === null) return null;
-  const hasUnderlayAddress =
-    chassis.settings.get('ovn-encap-ip')?.split(',').includes(chassis.underlayAddress) === true;
-  if (!hasUnderlayAddress)
-    return suggestSetting(
-      labName,
-      chassis,
-      'ovn-encap-ip',
-      chassis.underlayAddress,
-      `its address on ${labName}-underlay is ${chassis.underlayAddress}`,
-    );
-  const usesGeneve = chassis.settings.get('ovn-encap-type')?.includes('geneve') === true;
-  return usesGeneve
-    ? null
-    : suggestSetting(labName, chassis, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
 }
 
 /** Whether the chassis runs an older release than northd, e.g. 23.03 against 25.03. False unless both are known. */
@@ -254,47 +220,4 @@ export function findVersionMismatchLine(
   const isAboutCurrentNorthd =
     lastVersionLine?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true;
   return isAboutCurrentNorthd ? lastVersionLine : null;
-}
-
-/**
- * Suggests setting `system-id` back to the name under which the Southbound lists the node. The old row keeps the
- * tunnel's address, so the chassis cannot register under a new name.
- */
-function suggestSystemIdRepair(labName: string, chassis: ChassisFacts): Advice | null {
-  return chassis.nameInSouthbound === null
-    ? null
-    : suggestSetting(
-        labName,
-        chassis,
-        'system-id',
-        chassis.nameInSouthbound,
-        `OVN SB lists it as ${chassis.nameInSouthbound}`,
-      );
-}
-
-/**
- * Suggests a new `ovn-remote` if this chassis lacks addresses of the Southbound, or returns null. The suggested value
- * is the `ovn-remote` of a working chassis, or failing that the servers' own addresses.
- */
-function suggestRemoteRepair(
-  { labName, allChassis, southboundRemotes }: ChassisContext,
-  chassis: ChassisFacts,
-): Advice | null {
-  const isWorking = ({ fault, isRegistered, laggingCfg }: ChassisFacts) =>
-    fault === null && isRegistered && laggingCfg === null;
-  const remotesOfWorkingChassis = allChassis.find(isWorking)?.settings?.get('ovn-remote');
-  const correctValue = remotesOfWorkingChassis ?? southboundRemotes ?? undefined;
-  const currentRemotes = chassis.settings?.get('ovn-remote')?.split(',') ?? [];
-  if (correctValue === undefined || chassis.settings === null) return null;
-  const hasAllRemotes = correctValue.split(',').every((remote) => currentRemotes.includes(remote));
-  if (hasAllRemotes) return null;
-  return suggestSetting(
-    labName,
-    chassis,
-    'ovn-remote',
-    `"${correctValue}"`,
-    remotesOfWorkingChassis === undefined
-      ? 'the servers of OVN SB have other addresses'
-      : 'the chassis that work have other addresses',
-  );
 }

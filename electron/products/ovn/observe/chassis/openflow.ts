@@ -56,14 +56,15 @@ export function decodeOpenFlow(bytes: Buffer): {
 }
 
 /**
- * Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. The body has
+ * Builds the body of an `ofp_packet_out` that sends an Ethernet frame of zeros out of these ports. The body has
  * three parts: a header, one output action for each port, and the frame.
  */
-export function buildPacketOut(ports: readonly number[], etherType: number): Buffer {
+export function buildPacketOut(ports: readonly number[], etherType: number, payloadBytes: number): Buffer {
   return Buffer.concat([
     buildPacketOutHeader(ports.length),
     ...ports.map(buildOutputAction),
     buildEmptyFrame(etherType),
+    Buffer.alloc(payloadBytes),
   ]);
 }
 
@@ -115,12 +116,19 @@ export function buildPortStatsRequest(port: number): Buffer {
   return body;
 }
 
+/** What a port has received since it was created. */
+export interface ReceivedCounts {
+  readonly packets: number;
+  readonly bytes: number;
+}
+
 /**
- * Parses the port and its count of received packets from the reply to {@link buildPortStatsRequest}. Returns null if
+ * Parses the port and its counters from the reply to {@link buildPortStatsRequest}. Returns null if
  * the bridge has no such port.
  */
-export function parsePortStatsReply(body: Buffer): readonly [port: number, received: number] | null {
-  // Offsets in the body: 0 multipart type, 12 port, 24 `rx_packets`.
-  if (body.length < 32 || body.readUInt16BE(0) !== portStatsMultipartType) return null;
-  return [body.readUInt32BE(12), Number(body.readBigUInt64BE(24))];
+export function parsePortStatsReply(body: Buffer): readonly [port: number, received: ReceivedCounts] | null {
+  // Offsets in the body: 0 multipart type, 12 port, 24 `rx_packets`, 40 `rx_bytes`.
+  if (body.length < 48 || body.readUInt16BE(0) !== portStatsMultipartType) return null;
+  const readCounter = (offset: number) => Number(body.readBigUInt64BE(offset));
+  return [body.readUInt32BE(12), { packets: readCounter(24), bytes: readCounter(40) }];
 }

@@ -5,6 +5,7 @@ import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { OvsdbMonitors } from '../ovsdb/monitors.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
+import { readSwitchInterfaces, type SwitchInterface } from './interfaces.ts';
 import { readChassisSettings, type ChassisSettings } from './settings.ts';
 import { readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 
@@ -20,12 +21,13 @@ const inactivityProbe = { idleMs: 3000, timeoutMs: 3000 };
 const monitorTimeoutMs = 10_000;
 
 /**
- * Monitors the Open vSwitch database of one node: whether it responds, the node's tunnel endpoints, and its chassis
+ * Monitors the Open vSwitch database of one node: whether it responds, the node's interfaces, and its chassis
  * settings.
  */
 export class SwitchSource {
   readonly #connection: OvsdbConnection;
   #tunnelEndpoints: readonly TunnelEnd[] = [];
+  #interfaces: readonly SwitchInterface[] = [];
   #settings: ChassisSettings | null = null;
   #hasLoadedTables = false;
 
@@ -68,6 +70,11 @@ export class SwitchSource {
     return this.#tunnelEndpoints;
   }
 
+  /** All interfaces of the node's bridges. While it is unresponsive, these are the last known ones. */
+  get interfaces(): readonly SwitchInterface[] {
+    return this.#interfaces;
+  }
+
   /** The node's chassis settings: null before its first response, and the last known ones while it is unresponsive. */
   get settings(): ChassisSettings | null {
     return this.#settings;
@@ -77,11 +84,12 @@ export class SwitchSource {
     this.#connection.close();
   }
 
-  /** Monitors the tables over a new session, and extracts the tunnel endpoints and the settings after each change. */
+  /** Monitors the tables over a new session, and extracts the interfaces and the settings after each change. */
   async #monitor(session: JsonRpcSession): Promise<void> {
     try {
       const handleTables = (tables: OvsdbTables) => {
         this.#tunnelEndpoints = readTunnelEnds(tables);
+        this.#interfaces = readSwitchInterfaces(tables);
         this.#settings = readChassisSettings(tables);
         this.options.onChange();
       };

@@ -1,32 +1,40 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ProbeBridge } from './bridge-connection.ts';
-import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
+import type { ReceivedCounts } from './openflow.ts';
+import { TunnelProbe, type Passage, type ProbedTunnel } from './tunnel-probe.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 /** A full mesh of nodes 0, 1, …, in which port K of a bridge leads to node K. */
 function mesh(size: number) {
-  const counts = new Map<string, number>();
-  const never: (from: number, to: number) => boolean = () => false;
+  const counts = new Map<string, ReceivedCounts>();
+  const getCounts = (from: number, to: number) => counts.get(`${from} ${to}`) ?? { packets: 0, bytes: 0 };
+  const never: (from: number, to: number, payloadBytes: number) => boolean = () => false;
   const net = { delay: 0, sent: 0, silent: -1, drops: never };
   const bridge = (node: number): ProbeBridge => ({
-    sendFrame: (ports) => {
-      for (const to of ports) {
+    sendFrames: (frames) => {
+      for (const { port: to, payloadBytes } of frames) {
         net.sent++;
-        const arrive = () => counts.set(`${node} ${to}`, (counts.get(`${node} ${to}`) ?? 0) + 1);
-        if (net.drops(node, to)) continue;
+        const arrive = () => {
+          const { packets, bytes } = getCounts(node, to);
+          counts.set(`${node} ${to}`, { packets: packets + 1, bytes: bytes + 14 + payloadBytes });
+        };
+        if (net.drops(node, to, payloadBytes)) continue;
         if (net.delay === 0) arrive();
         else setTimeout(arrive, net.delay);
       }
       return Promise.resolve(true);
     },
     readReceivedCounts: (ports) =>
-      Promise.resolve(
-        net.silent === node ? null : new Map(ports.map((from) => [from, counts.get(`${from} ${node}`) ?? 0])),
-      ),
+      Promise.resolve(net.silent === node ? null : new Map(ports.map((from) => [from, getCounts(from, node)]))),
   });
-  const nodes = Array.from({ length: size }, (_, index) => ({ index, node: String(index), bridge: bridge(index) }));
+  const nodes = Array.from({ length: size }, (_, index) => ({
+    index,
+    node: String(index),
+    bridge: bridge(index),
+    mtu: 1442,
+  }));
   const tunnels = nodes.flatMap((a) =>
     nodes.slice(a.index + 1).map((b): ProbedTunnel => {
       const ends = [
@@ -36,8 +44,8 @@ function mesh(size: number) {
       return { key: `${a.node} ${b.node}`, ends, rank: b.index - a.index, timeoutFactor: 1 };
     }),
   );
-  const results = () => tunnels.map(({ key }) => probe.passesPackets(key));
-  const shown = new Set<boolean | null>();
+  const results = () => tunnels.map(({ key }) => probe.getPassage(key));
+  const shown = new Set<Passage | null>();
   const probe: TunnelProbe = new TunnelProbe(Date.now, () => results().forEach((result) => shown.add(result)));
   probe.setTunnels(tunnels);
   return { net, probe, results, shown };
@@ -49,13 +57,26 @@ test('a tunnel is down within 6 s if packets are lost in one direction, and up s
   const { net, probe, results } = mesh(3);
   expect([probe.isResultPending, ...results()]).toEqual([true, null, null, null]);
   await pass(1);
-  expect([probe.isResultPending, ...results()]).toEqual([false, true, true, true]);
+  expect([probe.isResultPending, ...results()]).toEqual([false, 'all', 'all', 'all']);
   net.drops = (from, to) => from === 2 && to === 0;
   await pass(6000);
-  expect([probe.isResultPending, ...results()]).toEqual([false, true, false, true]);
+  expect([probe.isResultPending, ...results()]).toEqual([false, 'all', 'none', 'all']);
   net.drops = () => false;
   await pass(1100);
-  expect(results()).toEqual([true, true, true]);
+  expect(results()).toEqual(['all', 'all', 'all']);
+});
+
+test("a tunnel that cannot carry the workloads' MTU with OVN's option only passes small packets", async () => {
+  const { net, probe, results } = mesh(3);
+  net.drops = (from, _to, payloadBytes) => from === 2 && payloadBytes > 1449;
+  await pass(3000);
+  expect([probe.isResultPending, ...results()]).toEqual([false, 'all', 'small', 'small']);
+  net.drops = (from) => from === 2;
+  await pass(5000);
+  expect(results()).toEqual(['all', 'none', 'none']);
+  net.drops = () => false;
+  await pass(1100);
+  expect(results()).toEqual(['all', 'all', 'all']);
 });
 
 test('a tunnel that loses every third packet, or delays all, is never shown as down', async () => {
@@ -64,7 +85,7 @@ test('a tunnel that loses every third packet, or delays all, is never shown as d
   await pass(60_000);
   Object.assign(net, { drops: () => false, delay: 700 });
   await pass(60_000);
-  expect([...shown]).toEqual([true]);
+  expect([...shown]).toEqual(['all']);
 });
 
 test('nothing is known about the tunnels of a bridge that does not respond', async () => {
@@ -72,18 +93,18 @@ test('nothing is known about the tunnels of a bridge that does not respond', asy
   await pass(1);
   net.silent = 0;
   await pass(3100);
-  expect(results()).toEqual([null, null, true]);
+  expect(results()).toEqual([null, null, 'all']);
 });
 
 test('a large lab is tested a few tunnels at a time, and a dead node is found in all its tunnels', async () => {
   const { net, results } = mesh(50);
   await pass(2000);
-  expect(net.sent).toBe(90);
+  expect(net.sent).toBe(180);
   await pass(62_000);
-  expect(new Set(results())).toEqual(new Set([true]));
+  expect(new Set(results())).toEqual(new Set(['all']));
   net.drops = (_from, to) => to === 25;
   await pass(30_000);
-  expect(results().filter((result) => result === false)).toHaveLength(49);
+  expect(results().filter((result) => result === 'none')).toHaveLength(49);
 });
 
 test('no packet is sent after close', async () => {
@@ -91,5 +112,5 @@ test('no packet is sent after close', async () => {
   await pass(1);
   probe.close();
   await pass(60_000);
-  expect(net.sent).toBe(2);
+  expect(net.sent).toBe(4);
 });

@@ -1,12 +1,15 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { ProbeBridge } from './bridge-connection.ts';
+import type { ReceivedCounts } from './openflow.ts';
 
 /** One end of a tunnel: the OpenFlow port of a node's bridge. */
 export interface ProbedEnd {
   readonly node: string;
   readonly bridge: ProbeBridge;
   readonly port: number;
+  /** The size of the largest packets that this end must be able to send. With 0, only empty frames are tested. */
+  readonly mtu: number;
 }
 
 /** A tunnel to test. Both of its ends exist. */
@@ -20,16 +23,24 @@ export interface ProbedTunnel {
   readonly timeoutFactor: number;
 }
 
-/** How many packets each of the two ends has received, in the order of `ProbedTunnel.ends`. */
-type Counters = readonly number[];
+/** Which packets cross a tunnel in both directions. `small`: those of the size of an end's MTU are lost. */
+export type Passage = 'all' | 'small' | 'none';
+
+/** What each of the two ends has received, in the order of `ProbedTunnel.ends`. */
+type Counters = readonly ReceivedCounts[];
+
+/** The size of the Geneve option that OVN adds to a workload's packet, but not to a frame of the probe. */
+const geneveOptionBytes = 8;
 
 interface TunnelState {
   tunnel: ProbedTunnel;
-  /** Whether packets cross the tunnel. Null before the first result, and while an end does not respond. */
-  passesPackets: boolean | null;
+  /** Null before the first result, and while an end does not respond. */
+  passage: Passage | null;
+  /** What the last test has shown. A loss only becomes the `passage` once it has been repeated. */
+  lastTestResult: Passage | null;
   /** When the next test is due. Null before the first one. */
   dueAt: Millis | null;
-  /** The number of consecutive tests in which a packet was lost. */
+  /** The number of consecutive tests that have lost packets, and had the same result. */
   consecutiveLosses: number;
   /** When the first of those tests began. */
   lostSince: Millis;
@@ -60,17 +71,18 @@ const downThreshold = { lossCount: 8, durationMs: 2000 };
  */
 const firstTestBatch = { maxSize: 45, delayPerTestMs: 50 };
 
-const isWorking = (state: TunnelState) => state.passesPackets === true && state.consecutiveLosses === 0;
-const isLosingButNotDown = (state: TunnelState) => state.consecutiveLosses > 0 && state.passesPackets !== false;
+const isWorking = (state: TunnelState) => state.passage === 'all' && state.consecutiveLosses === 0;
+const hasUnconfirmedLoss = (state: TunnelState) =>
+  state.consecutiveLosses > 0 && state.passage !== state.lastTestResult;
 const awaitsFirstResult = (state: TunnelState) =>
-  state.consecutiveLosses === 0 && state.isTestRunning && state.passesPackets === null;
+  state.consecutiveLosses === 0 && state.isTestRunning && state.passage === null;
 const isIdle = (state: TunnelState) => !state.isTestRunning;
 const isUntested = ({ dueAt }: TunnelState) => dueAt === null;
 
 /**
- * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end
- * must count it. The frame belongs to no logical switch, so it is dropped there. This needs no workload and changes no
- * configuration.
+ * Tests tunnels with packets. Each end sends a frame of its workloads' MTU and an empty one into OVN's own tunnel port,
+ * and the port of the other end must count them. The frames belong to no logical switch, so they are dropped there.
+ * This needs no workload and changes no configuration.
  * One timer starts a round with all tests that are due. A new tunnel waits for a batch of first tests. A working tunnel
  * is tested again every few seconds. After a lost packet, a tunnel is retried quickly until a packet crosses or the
  * tunnel counts as down.
@@ -91,7 +103,8 @@ export class TunnelProbe {
   setTunnels(tunnels: readonly ProbedTunnel[]): void {
     const previousStates = this.#states;
     const initialState = {
-      passesPackets: null,
+      passage: null,
+      lastTestResult: null,
       dueAt: null,
       consecutiveLosses: 0,
       lostSince: 0,
@@ -102,14 +115,16 @@ export class TunnelProbe {
     this.#states = new Map(
       tunnels.map((tunnel) => [tunnel.key, previousStates.get(tunnel.key) ?? { ...initialState, tunnel }]),
     );
+    // The MTUs can change, and the next test then uses the new ones.
+    for (const tunnel of tunnels) Object.assign(this.#states.get(tunnel.key) ?? {}, { tunnel });
     const haveTunnelsChanged =
       tunnels.length !== previousStates.size || tunnels.some(({ key }) => !previousStates.has(key));
     if (haveTunnelsChanged) this.#setTimer();
   }
 
-  /** Whether packets cross in both directions; null while unknown. */
-  passesPackets(key: string): boolean | null {
-    return this.#states.get(key)?.passesPackets ?? null;
+  /** Returns which packets cross a tunnel, or null while that is unknown. */
+  getPassage(key: string): Passage | null {
+    return this.#states.get(key)?.passage ?? null;
   }
 
   /** Whether a test of this tunnel has finished, with or without a result. */
@@ -122,7 +137,7 @@ export class TunnelProbe {
     const states = [...this.#states.values()];
     const canStartBatch = this.#nextBatchAt <= this.now();
     if (canStartBatch && states.some(isUntested)) return true;
-    return states.some((state) => isLosingButNotDown(state) || awaitsFirstResult(state));
+    return states.some((state) => hasUnconfirmedLoss(state) || awaitsFirstResult(state));
   }
 
   close(): void {
@@ -167,30 +182,29 @@ export class TunnelProbe {
 
   /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
   #recordResult(state: TunnelState, readings: CounterReadings | null, startedAt: Millis): boolean {
-    const previousResult = state.passesPackets;
+    const previousResult = state.passage;
     const previousLosses = state.consecutiveLosses;
-    // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
-    const testResult =
-      readings === null ? null : haveBothRisen(state.countersBeforeLoss ?? readings.before, readings.after);
-    const isLost = testResult === false;
+    // While a tunnel was losing packets or had no result, observers may have waited (`isResultPending`). So a test that
+    // ends that period is reported, even if the result is unchanged.
+    const wasUndecided = hasUnconfirmedLoss(state) || previousResult === null;
+    const testResult = readings && judgeTest({ ...readings, before: state.countersBeforeLoss ?? readings.before });
+    const isLost = testResult !== null && testResult !== 'all';
     state.countersBeforeLoss = isLost ? (readings?.before ?? null) : null;
     const now = this.now();
     state.isTestRunning = false;
     state.hasFinishedTest = true;
-    state.consecutiveLosses = isLost ? previousLosses + 1 : 0;
+    state.consecutiveLosses = isLost ? (testResult === state.lastTestResult ? previousLosses : 0) + 1 : 0;
+    state.lastTestResult = testResult;
     if (state.consecutiveLosses === 1) state.lostSince = startedAt;
     const isDown =
       state.consecutiveLosses >= downThreshold.lossCount &&
       now - state.lostSince >= downThreshold.durationMs * state.tunnel.timeoutFactor;
     // A single lost packet proves nothing, so the earlier result stays in place until the tunnel counts as down.
-    if (!isLost || isDown) state.passesPackets = testResult;
+    if (!isLost || isDown) state.passage = testResult;
     state.dueAt = this.#reserveNextTestTime(state, now);
-    const hasJustGoneDown = previousResult !== false && state.passesPackets === false;
+    const hasJustGoneDown = isDown && state.passage !== previousResult;
     if (hasJustGoneDown) for (const { node } of state.tunnel.ends) this.#retestNodeTunnels(node, now);
-    // While a tunnel was losing packets or had no result, observers may have waited (`isResultPending`). So a test that
-    // ends that period is reported, even if the result is unchanged.
-    const wasUndecided = previousLosses > 0 || previousResult === null;
-    return state.passesPackets !== previousResult || (!isLost && wasUndecided);
+    return state.passage !== previousResult || (!hasUnconfirmedLoss(state) && wasUndecided);
   }
 
   /** Returns when a tunnel is next tested, depending on whether it works, has begun to lose packets, or is broken. */
@@ -204,9 +218,9 @@ export class TunnelProbe {
       return this.#latestRegularTestAt;
     }
     // A tunnel that has begun to lose packets is retried soon, with exponential backoff.
-    if (isLosingButNotDown(state)) return now + Math.min(500, 5 * 2 ** state.consecutiveLosses);
+    if (hasUnconfirmedLoss(state)) return now + Math.min(500, 5 * 2 ** state.consecutiveLosses);
     const downOrUnknownTunnels = [...this.#states.values()].filter(
-      (other) => other.passesPackets !== true && !isUntested(other),
+      (other) => other.passage !== 'all' && !isUntested(other),
     );
     return now + Math.max(testIntervalMs.downOrUnknown, downOrUnknownTunnels.length * testIntervalMs.perTunnel);
   }
@@ -222,44 +236,57 @@ export class TunnelProbe {
   }
 }
 
-const haveBothRisen = (before: Counters, after: Counters): boolean =>
-  after.every((count, endIndex) => count > (before[endIndex] ?? count));
+/** The counters include other traffic. That can hide a loss, but never feign one. */
+function judgeTest({ before, after, expectedBytes }: CounterReadings): Passage {
+  const received = after.map(({ packets, bytes }, end) => ({
+    packets: packets - (before[end]?.packets ?? packets),
+    missingBytes: (expectedBytes[end] ?? 0) - (bytes - (before[end]?.bytes ?? bytes)),
+  }));
+  if (received.some(({ packets }) => packets <= 0)) return 'none';
+  return received.some(({ missingBytes }) => missingBytes > 0) ? 'small' : 'all';
+}
 
 /** The counters of a tunnel before and after one test. */
 interface CounterReadings {
   readonly before: Counters;
   readonly after: Counters;
+  /** For each end, the MTU with which the other one has sent. */
+  readonly expectedBytes: readonly number[];
 }
 
 /**
- * Sends a packet from both ends of each tunnel, and returns the ends' receive counters from before and after. An entry
- * is null if an end did not respond.
+ * Sends the frames from both ends of each tunnel, and returns the ends' receive counters from before and after. An
+ * entry is null if an end did not respond.
  */
 async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly (CounterReadings | null)[]> {
-  const portsByBridge = new Map<ProbeBridge, number[]>();
-  for (const { bridge, port } of tunnels.flatMap(({ ends }) => ends))
-    portsByBridge.set(bridge, [...(portsByBridge.get(bridge) ?? []), port]);
+  const endsByBridge = new Map<ProbeBridge, ProbedEnd[]>();
+  for (const end of tunnels.flatMap(({ ends }) => ends))
+    endsByBridge.set(end.bridge, [...(endsByBridge.get(end.bridge) ?? []), end]);
   // Sends a request to each bridge in parallel, for all of its tested ports, and returns the responses by bridge.
   const requestFromEach = async <T>(
     bridges: readonly ProbeBridge[],
-    request: (bridge: ProbeBridge, ports: number[]) => Promise<T>,
+    request: (bridge: ProbeBridge, ends: ProbedEnd[]) => Promise<T>,
   ) =>
     new Map(
       await Promise.all(
-        bridges.map(async (bridge) => [bridge, await request(bridge, portsByBridge.get(bridge) ?? [])] as const),
+        bridges.map(async (bridge) => [bridge, await request(bridge, endsByBridge.get(bridge) ?? [])] as const),
       ),
     );
 
-  const before = await requestFromEach([...portsByBridge.keys()], (bridge, bridgePorts) =>
-    bridge.readReceivedCounts(bridgePorts),
-  );
-  const responding = [...portsByBridge.keys()].filter((bridge) => before.get(bridge) !== null);
-  const sent = await requestFromEach(responding, (bridge, bridgePorts) => bridge.sendFrame(bridgePorts));
-  const after = await requestFromEach(responding, (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
+  const readCounts = (bridge: ProbeBridge, ends: ProbedEnd[]) =>
+    bridge.readReceivedCounts(ends.map(({ port }) => port));
+  const listFrames = ({ port, mtu }: ProbedEnd) =>
+    (mtu === 0 ? [0] : [mtu + geneveOptionBytes, 0]).map((payloadBytes) => ({ port, payloadBytes }));
+
+  const before = await requestFromEach([...endsByBridge.keys()], readCounts);
+  const responding = [...endsByBridge.keys()].filter((bridge) => before.get(bridge) !== null);
+  const sent = await requestFromEach(responding, (bridge, ends) => bridge.sendFrames(ends.flatMap(listFrames)));
+  const after = await requestFromEach(responding, readCounts);
   return tunnels.map(({ ends }) => {
     const selectCounters = (counts: typeof before) =>
       ends.flatMap(({ bridge, port }) => counts.get(bridge)?.get(port) ?? []);
-    const readings = { before: selectCounters(before), after: selectCounters(after) };
+    const expectedBytes = [ends[1].mtu, ends[0].mtu];
+    const readings = { before: selectCounters(before), after: selectCounters(after), expectedBytes };
     const isComplete = readings.before.length === 2 && readings.after.length === 2;
     return isComplete && ends.every(({ bridge }) => sent.get(bridge) === true) ? readings : null;
   });

@@ -4,14 +4,13 @@ import { readSetColumn, readMapColumn, readStringColumn, type OvsdbTables } from
 import type { TableRequests } from '../ovsdb/monitors.ts';
 
 /**
- * The monitored tables of a node's Open_vSwitch database: OVN's settings, and its Geneve ports
+ * The monitored tables of a node's Open_vSwitch database: OVN's settings, and its interfaces
  * (ovs-vswitchd.conf.db(5)).
  */
 export const switchTables: TableRequests = {
   Open_vSwitch: { columns: ['external_ids'] },
   Interface: {
-    columns: ['type', 'options', 'error', 'bfd_status', 'ofport'],
-    where: [['type', '==', 'geneve']],
+    columns: 'name type options external_ids error bfd_status ofport mtu mtu_request admin_state'.split(' '),
   },
 };
 
@@ -57,7 +56,7 @@ export function readTunnelEnds(tables: OvsdbTables): readonly TunnelEnd[] {
     const works = readStringColumn(row['error']) === '' && (bfdState === undefined || bfdState === 'up');
     const [ofport] = readSetColumn(row['ofport']);
     const port = typeof ofport === 'number' && ofport > 0 ? ofport : null;
-    if (address === undefined || options.get('key') !== 'flow') return [];
+    if (readStringColumn(row['type']) !== 'geneve' || address === undefined || options.get('key') !== 'flow') return [];
     return [
       {
         remoteAddress: address,

@@ -3,12 +3,27 @@ import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import { ovnSources } from '../../info.ts';
 import { createManualFaultDelays } from '../../../../../test/fakes/products/fault-delays.ts';
 import type { ChassisFacts } from './causes.ts';
+import type { SwitchInterface } from './interfaces.ts';
 import { listChassisWarnings } from './warnings.ts';
 
 const openedAt = 1_000_000;
 const quote = { node: 'node-3', text: 'the line' };
-const usual = { 'ovn-encap-ip': '10.1.0.1', 'ovn-encap-type': 'geneve', 'ovn-remote': 'tcp:10.0.0.1:6642' };
+const usual = {
+  'system-id': 'name',
+  'ovn-encap-ip': '10.1.0.1',
+  'ovn-encap-type': 'geneve',
+  'ovn-remote': 'tcp:10.0.0.1:6642',
+};
 const settingsWith = (other: Readonly<Record<string, string>>) => new Map(Object.entries({ ...usual, ...other }));
+const device = (name: string, use: SwitchInterface['use'], mtu: number, requestedMtu = 0): SwitchInterface => ({
+  name,
+  use,
+  mtu,
+  requestedMtu,
+  isDown: false,
+  error: '',
+});
+const [underlay, workload] = [device('eth1', 'underlay', 1500), device('vm', 'workload', 1442)];
 const good = (node: string): ChassisFacts => ({
   node,
   since: 0,
@@ -18,6 +33,7 @@ const good = (node: string): ChassisFacts => ({
   nameInSouthbound: node,
   laggingCfg: null,
   settings: settingsWith({}),
+  interfaces: [underlay, workload],
   underlayAddress: '10.1.0.1',
 });
 const disconnected = { daemon: 'controller', kind: 'disconnected' } as const;
@@ -27,15 +43,16 @@ interface Lab {
   readonly third?: Partial<ChassisFacts> | null;
   /** The state of its tunnels. */
   readonly state?: TunnelView['state'];
+  readonly lostPacketBytes?: number;
   readonly southboundWorks?: boolean;
 }
 
 /** The first second at which a lab that is like this from second `begin` on has warnings, and these warnings. */
-function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab, begin: number) {
+function firstWarnings({ third = {}, state = 'up', southboundWorks = true, ...sizeLimit }: Lab, begin: number) {
   const daemons = ovnSources.chassis ?? expect.fail('no daemons');
   const delays = createManualFaultDelays(openedAt);
   const chassis = [good('node-1'), good('node-2'), ...(third === null ? [] : [{ ...good('node-3'), ...third }])];
-  const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
+  const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state, ...sizeLimit }));
   for (let second = begin; second < begin + 120; second++) {
     const found = delays.round(openedAt + second * 1000, (isDue) =>
       listChassisWarnings(
@@ -89,7 +106,21 @@ test.each<[string, Lab, string]>([
     { state: 'down', third: { settings: settingsWith({ 'ovn-encap-ip': '10.0.0.3' }) } },
     `${set}ovn-encap-ip=10.1.0.1`,
   ],
-  ['no settings of tunnels', { third: { settings: new Map() } }, `${set}ovn-encap-ip=10.1.0.1`],
+  [
+    'the loss of several settings',
+    { third: { fault: disconnected, isRegistered: false, settings: new Map([['ovn-encap-ip', '10.1.0.9']]) } },
+    `ovs-vsctl set open_vswitch . 'external_ids:ovn-remote="tcp:10.0.0.1:6642"' external_ids:system-id=node-3 external_ids:ovn-encap-ip=10.1.0.1 external_ids:ovn-encap-type=geneve`,
+  ],
+  [
+    'a typo beside a relay and a custom tunnel address, which stay,',
+    {
+      third: {
+        encapIpInSouthbound: '10.9.0.3',
+        settings: settingsWith({ 'ovn-encap-type': 'genve', 'ovn-encap-ip': '10.9.0.3', 'ovn-remote': 'tcp:relay:1' }),
+      },
+    },
+    `${set}ovn-encap-type=geneve`,
+  ],
   ['a new system-id', { third: { isRegistered: false } }, `${set}system-id=node-3`],
   [
     'a wrong ovn-remote',
@@ -128,4 +159,30 @@ test('a wrong setting is a known cause, so that the evidence does not replace it
   const [warning] = firstWarnings({ third }, 0)!.found;
   expect(warning).toMatchObject({ quote, remedies: [{ do: 'type' }] });
   expect(warning?.isCauseUnknown).toBeUndefined();
+});
+
+test.each<[string, readonly SwitchInterface[], string | undefined]>([
+  ['a small MTU of the underlay', [{ ...underlay, mtu: 1400 }, workload], 'ip link set eth1 mtu 1500'],
+  [
+    'one that Open vSwitch enforces',
+    [device('eth1', 'underlay', 1400, 1400), workload],
+    'ovs-vsctl set interface eth1 mtu_request=1500',
+  ],
+  [
+    'a large MTU of a workload',
+    [underlay, device('vm', 'workload', 1500, 1500)],
+    'ovs-vsctl set interface br-int mtu_request=1442 -- set interface vm mtu_request=1442',
+  ],
+  ['the large MTU of a veth pair, which is no cause', [underlay, device('veth', 'attached', 1500)], undefined],
+])('large packets are lost with %s', (_what, interfaces, command) => {
+  const found = firstWarnings({ lostPacketBytes: 1442, third: { interfaces } }, 0)?.found ?? [];
+  expect(found.map(({ code, node, remedies }) => ({ code, node, remedies }))).toEqual([
+    { code: 'tunnel/mtu', node: 'node-3', remedies: command && [{ do: 'type', node: 'node-3', command }] },
+  ]);
+});
+
+test('a chassis that has lost all settings is restored by one action', () => {
+  expect(firstWarnings({ third: { fault: disconnected, settings: new Map() } }, 0)?.found).toMatchObject([
+    { remedies: [{ do: 'action', action: 'restore-chassis', node: 'node-3' }] },
+  ]);
 });

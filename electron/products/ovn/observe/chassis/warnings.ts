@@ -1,10 +1,11 @@
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { formatList } from '../../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import type { Advice } from '../../../../../shared/verdict/remedy.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
+import { tunnelOverheadBytes } from '../../workloads/mtu.ts';
 import type { IsDue } from '../daemons/delays.ts';
 import {
-  suggestEncapRepair,
   explainChassis,
   isOlderThanNorthd,
   findVersionMismatchLine,
@@ -12,9 +13,8 @@ import {
   type ChassisFacts,
   type ChassisProblem,
 } from './causes.ts';
-
-/** The encapsulation types that ovn-controller supports. */
-const encapTypes = /\b(?:geneve|vxlan|stt)\b/;
+import { suggestMtuRepair } from './mtu.ts';
+import { encapTypes, suggestSettingsRepair } from './settings-repair.ts';
 
 /** Everything that the warnings about chassis and tunnels are derived from. */
 export interface ChassisWarningInputs extends ChassisContext {
@@ -80,19 +80,22 @@ function listBrokenTunnels(
   isDue: IsDue,
 ): readonly TunnelView[] {
   const workingChassisByNode = new Map(workingChassis.map((chassis) => [chassis.node, chassis]));
-  return tunnels.filter(({ from, to, state }) => {
+  return tunnels.filter(({ from, to, state, lostPacketBytes }) => {
     const workingEnds = [from, to].flatMap((node) => workingChassisByNode.get(node) ?? []);
     // A `half` tunnel exists at one end only. That is to be expected while the Southbound does not work.
-    const isBroken = state === 'down' || (state === 'half' && southboundWorks);
+    const isBroken = state === 'down' || lostPacketBytes !== undefined || (state === 'half' && southboundWorks);
     if (workingEnds.length < 2 || !isBroken) return false;
-    // `down` and `half` each have a delay of the same name.
-    return isDue(`${from} ${to} ${state}`, state, workingEnds);
+    return isDue(`${from} ${to} ${state}`, state === 'half' ? 'half' : 'down', workingEnds);
   });
 }
 
 /** Returns the most fundamental problem of a chassis, or null if it works. */
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, isRegistered, laggingCfg, settings } = chassis;
+  // Without its settings, ovn-controller can neither connect nor create its bridge.
+  const isWiped = ['system-id', 'ovn-remote', 'ovn-encap-ip'].every((key) => settings?.has(key) === false);
+  if (isWiped && (fault === null || fault.kind === 'disconnected' || fault.kind === 'no-bridge'))
+    return { kind: 'wiped' };
   // A fault of the chassis's daemons, such as `stopped` or `disconnected`, comes before any of its configuration.
   if (fault !== null) return fault;
   const mismatchLine = findVersionMismatchLine(context, chassis);
@@ -121,42 +124,69 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
 function getDebounceKind({ kind }: ChassisProblem): Parameters<IsDue>[1] {
   if (kind === 'paused' || kind === 'frozen' || kind === 'other-version' || kind === 'older' || kind === 'other-bridge')
     return 'certain';
-  if (['stopped', 'failing', 'no-bridge', 'unconfigured', 'taken-address'].includes(kind)) return 'absent';
+  if (['stopped', 'failing', 'no-bridge', 'wiped', 'unconfigured', 'taken-address'].includes(kind)) return 'absent';
   return kind === 'silent' ? 'busy' : 'slow';
 }
 
-/**
- * Groups broken tunnels into one warning per suspected node. A node with wrong tunnel settings is blamed first,
- * otherwise the node that most of the tunnels share, since the cause is usually there.
- */
+/** Returns the warnings about the tunnels that pass no packets, and about those that only pass small ones. */
 function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonly TunnelView[]): readonly Warning[] {
-  const unreachablePeersByNode = new Map<string, string[]>();
-  for (const { from, to } of brokenTunnels) {
-    unreachablePeersByNode.set(to, [...(unreachablePeersByNode.get(to) ?? []), from]);
-    unreachablePeersByNode.set(from, [...(unreachablePeersByNode.get(from) ?? []), to]);
-  }
-  const [suspect] = [...unreachablePeersByNode]
-    .map(([node, others]) => ({ node, unreachablePeers: others, settingsRepair: suggestEncapRepair(inputs, node) }))
-    .toSorted((a, b) => {
-      const wrongSettingsFirst = Number(b.settingsRepair !== null) - Number(a.settingsRepair !== null);
-      const mostTunnelsFirst = b.unreachablePeers.length - a.unreachablePeers.length;
-      return wrongSettingsFirst || mostTunnelsFirst;
-    });
-  if (suspect === undefined) return [];
-  const { node, unreachablePeers, settingsRepair } = suspect;
-  const noun = unreachablePeers.length === 1 ? 'tunnel' : 'tunnels';
-  const names = unreachablePeers.length > 4 ? `${unreachablePeers.length} other nodes` : formatList(unreachablePeers);
-  const warning: Warning = {
-    code: 'tunnel/down',
-    message: `Packets do not cross ${node}'s ${noun} to ${names}, although the nodes are running.`,
-    ...(settingsRepair ?? adviseUnknownCause(`Tunnels use UDP port 6081 on ${inputs.labName}-underlay.`)),
+  const network = `${inputs.labName}-underlay`;
+  const deadTunnels = brokenTunnels.filter(({ state }) => state !== 'up');
+  const narrowTunnels = brokenTunnels.filter(({ state }) => state === 'up');
+  const describeTunnels = ({ node, peers }: Suspect) =>
+    `${node}'s ${plural(peers.length, 'tunnel', 'tunnels')} to ${peers.length > 4 ? `${peers.length} other nodes` : formatList(peers)}`;
+  const buildAdvice = ({ node, peers, repair }: Suspect, hint: string) => ({
+    // Wrong settings are a fault of their own, and so have no `path`.
+    ...(repair ?? { ...adviseUnknownCause(hint), path: { network, nodes: [node, ...peers] } }),
     node,
-    subjects: unreachablePeers,
-    // Wrong settings are a fault of their own.
-    ...(settingsRepair === null && {
-      path: { network: `${inputs.labName}-underlay`, nodes: [node, ...unreachablePeers] },
+    subjects: peers,
+  });
+  return [
+    ...findSuspects(deadTunnels, (node) => suggestSettingsRepair(inputs, node, 'tunnels')).map((suspect): Warning => ({
+      code: 'tunnel/down',
+      message: `Packets do not cross ${describeTunnels(suspect)}, although the nodes are running.`,
+      ...buildAdvice(suspect, `Tunnels use UDP port 6081 on ${network}.`),
+    })),
+    ...findSuspects(narrowTunnels, (node) => suggestMtuRepair(inputs, node)).map((suspect): Warning => {
+      const bytes = Math.max(...suspect.tunnels.map(({ lostPacketBytes = 0 }) => lostPacketBytes));
+      return {
+        code: 'tunnel/mtu',
+        message: `Large packets do not cross ${describeTunnels(suspect)}. Small ones do, but those of the workloads' MTU, ${bytes} bytes, are lost.`,
+        ...buildAdvice(suspect, `Check that ${network} carries packets of ${bytes + tunnelOverheadBytes} bytes.`),
+      };
     }),
-  };
-  const remainingTunnels = brokenTunnels.filter(({ from, to }) => from !== node && to !== node);
-  return [warning, ...listTunnelWarnings(inputs, remainingTunnels)];
+  ];
+}
+
+/** A node that is blamed for some broken tunnels. */
+interface Suspect {
+  readonly node: string;
+  readonly tunnels: readonly TunnelView[];
+  /** The nodes at their other ends. */
+  readonly peers: readonly string[];
+  readonly repair: Advice | null;
+}
+
+/**
+ * Blames nodes for broken tunnels: all that have wrong settings. For the remaining tunnels, it is the node that most of
+ * them share, since the cause is usually there.
+ */
+function findSuspects(brokenTunnels: readonly TunnelView[], findRepair: (node: string) => Advice | null): Suspect[] {
+  const candidates = [...new Set(brokenTunnels.flatMap(({ from, to }) => [to, from]))]
+    .map((node): Suspect => {
+      const tunnels = brokenTunnels.filter(({ from, to }) => from === node || to === node);
+      return {
+        node,
+        tunnels,
+        peers: tunnels.map(({ from, to }) => (from === node ? to : from)),
+        repair: findRepair(node),
+      };
+    })
+    .toSorted((a, b) => b.peers.length - a.peers.length);
+  if (candidates.length === 0) return [];
+  const misconfigured = candidates.filter(({ repair }) => repair !== null);
+  const suspects = misconfigured.length > 0 ? misconfigured : candidates.slice(0, 1);
+  const remainingTunnels = brokenTunnels.filter((tunnel) => suspects.every(({ tunnels }) => !tunnels.includes(tunnel)));
+  // None of the remaining nodes has wrong settings.
+  return [...suspects, ...findSuspects(remainingTunnels, () => null)];
 }

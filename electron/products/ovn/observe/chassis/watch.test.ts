@@ -11,7 +11,7 @@ import { BridgeConnection } from './bridge-connection.ts';
 import { ChassisWatch, type ChassisRegistry } from './watch.ts';
 
 const registry: ChassisRegistry = {
-  listChassisNames: (node) => [node],
+  listChassis: (name) => [{ name, encapIp: '' }],
   chassisLags: new Map(),
   southboundWorks: true,
   northdVersion: null,

@@ -1,4 +1,5 @@
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
+import type { ChassisView } from '../../../../../shared/model/logical-view.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
 import { findNodeAddress, listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
@@ -10,7 +11,8 @@ import type { ChassisContext, ChassisFacts } from './causes.ts';
 import { listChassisWarnings } from './warnings.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import { SwitchSource } from './switch-source.ts';
-import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
+import { findWorkloadMtu } from './mtu.ts';
+import { TunnelProbe, type Passage, type ProbedTunnel } from './tunnel-probe.ts';
 import { listTunnelPairs, buildTunnelView, type TunnelPair } from './tunnels.ts';
 
 const geneveTraffic = { network: 'underlay', port: 6081 };
@@ -20,8 +22,8 @@ export type ChassisDaemons = ChassisContext['daemons'];
 
 /** What OVN's databases and the product report about the chassis. */
 export interface ChassisRegistry {
-  /** Returns the names of the chassis that the Southbound lists for a node. */
-  readonly listChassisNames: (node: string) => readonly string[];
+  /** Returns the chassis that the Southbound lists for a node. */
+  readonly listChassis: (node: string) => readonly Pick<ChassisView, 'name' | 'encapIp'>[];
   /**
    * For each chassis that lags behind the Southbound, the configuration sequence number (`nb_cfg`) that it has
    * confirmed, by chassis name.
@@ -31,8 +33,8 @@ export interface ChassisRegistry {
   readonly northdVersion: string | null;
   /** The addresses of the Southbound to which a chassis should connect, or null if they are unknown. */
   readonly expectedSouthboundAddresses: string | null;
-  /** Returns false if the product reports that the node is not a chassis. */
-  readonly isChassisEnabled: (node: string) => boolean;
+  /** Whether the product reports that the node is a chassis. Null if it does not say. */
+  readonly isChassisEnabled: (node: string) => boolean | null;
 }
 
 /**
@@ -168,8 +170,11 @@ export class ChassisWatch implements ObserverPart {
     if (!this.#isClosed) this.#probe.setTunnels(probedTunnels.filter((tunnel) => tunnel !== null));
     return pairs.map((pair, index) => {
       const isCut = this.#isCut(pair.from.node, pair.to.node);
-      const passesPackets = isCut ? false : this.#passesPackets(probedTunnels[index] ?? null);
-      return buildTunnelView(pair, passesPackets);
+      const probed = probedTunnels[index] ?? null;
+      const passage = isCut ? 'none' : this.#getPassage(probed);
+      const view = buildTunnelView(pair, passage && passage !== 'none');
+      const mtu = Math.max(0, ...(probed?.ends ?? []).map((end) => end.mtu));
+      return passage === 'small' && mtu > 0 ? { ...view, lostPacketBytes: mtu } : view;
     });
   }
 
@@ -179,13 +184,13 @@ export class ChassisWatch implements ObserverPart {
    */
   #collectFacts(
     foundNode: FoundNode,
-    { listChassisNames, chassisLags, isChassisEnabled }: ChassisRegistry,
+    { listChassis, chassisLags, isChassisEnabled }: ChassisRegistry,
   ): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
     const settings = this.switches.get(node)?.settings ?? null;
-    const listedNames = listChassisNames(node);
-    // A node is a chassis if the Southbound lists it, or if it is configured to connect to one (`ovn-remote`).
-    const isChassis = isChassisEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
+    const listedNames = listChassis(node).map(({ name }) => name);
+    // Unless the product says, a node is a chassis if the Southbound lists it, or if it has an `ovn-remote`.
+    const isChassis = isChassisEnabled(node) ?? (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
     const source = this.#chassisSources.get(node);
     // A poll of the daemons needs to know whether Open vSwitch's database responds, so wait for that first.
@@ -201,8 +206,10 @@ export class ChassisWatch implements ObserverPart {
       fault: source?.fault ?? null,
       isRegistered: listedNames.includes(name),
       nameInSouthbound: listedNames[0] ?? null,
+      encapIpInSouthbound: listChassis(node)[0]?.encapIp,
       laggingCfg: chassisLags.get(name) ?? null,
       settings,
+      interfaces: this.switches.get(node)?.interfaces ?? [],
       underlayAddress: findNodeAddress(foundNode, 'underlay'),
       version: source?.version ?? null,
     };
@@ -212,12 +219,12 @@ export class ChassisWatch implements ObserverPart {
     return this.lab.links.isCut(a, b, geneveTraffic);
   }
 
-  /** Whether packets cross a tunnel. Null if the tunnel is not tested, or has no result yet. */
-  #passesPackets(tunnel: ProbedTunnel | null): boolean | null {
+  /** Returns which packets cross a tunnel. Null if the tunnel is not tested, or has no result yet. */
+  #getPassage(tunnel: ProbedTunnel | null): Passage | null {
     if (tunnel === null || !this.#probe.hasBeenTested(tunnel.key)) return null;
     // An end without its bridge certainly passes no packets, although a test cannot show that.
     const lacksBridge = tunnel.ends.some(({ node }) => this.#chassisSources.get(node)?.bridge.state === 'absent');
-    return lacksBridge ? false : this.#probe.passesPackets(tunnel.key);
+    return lacksBridge ? 'none' : this.#probe.getPassage(tunnel.key);
   }
 
   /**
@@ -232,6 +239,9 @@ export class ChassisWatch implements ObserverPart {
     // A test is pointless if even a successful one would not make the tunnel `up`, e.g. because a node is stopped.
     const isUpIfPacketsCross = buildTunnelView(pair, /* carriesPackets */ true).state === 'up';
     if (!isUpIfPacketsCross || this.#isCut(pair.from.node, pair.to.node)) return null;
+    // Large frames would use up a limited rate, and a delay or loss would make it seem that only they are lost.
+    const [from, to] = [pair.from.node, pair.to.node];
+    const isSlow = this.lab.links.isSlow(from, to, geneveTraffic) || this.lab.links.isSlow(to, from, geneveTraffic);
     const [firstEnd, secondEnd] = pair.ends.flatMap(({ reportingNode, openFlowPort, remoteAddress }) => {
       const node = nodes.get(reportingNode);
       const bridge = this.#chassisSources.get(reportingNode)?.bridge;
@@ -239,7 +249,8 @@ export class ChassisWatch implements ObserverPart {
       // The probe stores its results under the keys of both ends. A key changes when the node is replaced or restarted
       // (`since`), or when the end is reconfigured, so that an outdated result is not used.
       const key = [node.id, node.since, openFlowPort, remoteAddress].join(' ');
-      return [{ ...node, bridge, port: openFlowPort, key }];
+      const mtu = isSlow ? 0 : findWorkloadMtu(this.switches.get(reportingNode)?.interfaces ?? []);
+      return [{ ...node, bridge, port: openFlowPort, mtu, key }];
     });
     if (firstEnd === undefined || secondEnd === undefined) return null;
     // Tunnels with a lower rank are tested first. Those between nodes that are adjacent in the lab's list have the

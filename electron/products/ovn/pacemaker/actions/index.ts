@@ -1,3 +1,4 @@
+import { restoreChassisAction } from '../../restore-chassis.ts';
 import { addWorkloadAction } from '../../workloads/add-workload.ts';
 import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { balancerActions } from './balancer.ts';
@@ -13,4 +14,5 @@ export const pacemakerActions: readonly RecipeAction[] = [
   ...balancerActions,
   // OVN's programs have their plain names here, without a prefix.
   addWorkloadAction(''),
+  restoreChassisAction(''),
 ];
