@@ -23,6 +23,8 @@ export interface RestrictedClient {
   readonly node: string;
   /** The nodes whose servers it knows. */
   readonly servers: readonly string[];
+  /** The running nodes whose relays or proxies serve it as well. They need not have a server. */
+  readonly relays?: readonly string[];
   /** Whether it only works while one of them is the leader. Otherwise any of them serves it. */
   readonly needsLeader: boolean;
 }

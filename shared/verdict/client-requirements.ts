@@ -12,15 +12,15 @@ export function listRestrictedClientRequirements(
   { restrictedClients = [], short: databaseName }: DatabaseView,
   { leader, voting: workingVoters }: Tally,
 ): readonly WriteRequirement[] {
-  return restrictedClients.flatMap(({ name, node, servers, needsLeader }): readonly WriteRequirement[] => {
+  return restrictedClients.flatMap(({ name, node, servers, relays = [], needsLeader }): readonly WriteRequirement[] => {
     const knownVoters = workingVoters.filter((voter) => servers.includes(voter));
-    const servingNodes = needsLeader ? knownVoters.filter((voter) => voter === leader) : knownVoters;
+    const servingNodes = needsLeader ? knownVoters.filter((voter) => voter === leader) : [...knownVoters, ...relays];
     if (servingNodes.length === 0 || servingNodes.includes(node) || knownVoters.length === workingVoters.length)
       return [];
     return [
       {
         cause: 'restricted-client',
-        why: `${name} on ${node} reaches ${databaseName} only through ${formatList(knownVoters, 'or')}`,
+        why: `${name} on ${node} reaches ${databaseName} only through ${formatList([...knownVoters, ...relays], 'or')}`,
         isUncertain: true,
         ...unsatisfiable,
         appliesOnlyIfLost: servingNodes,

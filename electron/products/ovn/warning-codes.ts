@@ -9,7 +9,8 @@ export const chassisWarnings: WarningCodes = {
 };
 
 const centralWarnings: WarningCodes = {
-  'client/untested': 'A database needs TLS, and Quorate knows no certificate with which to test it as a client.',
+  'client/untested':
+    'Quorate knows no certificate with which to test a database as a client, or does not know where the remotes of a chassis lead.',
   'database/old-schema': 'A database has an older schema than the programs expect.',
   'northd/absent': 'ovn-northd runs on no node.',
   'northd/none-active': 'Every ovn-northd that works is a standby, so changes do not reach the Southbound.',
@@ -20,7 +21,8 @@ const centralWarnings: WarningCodes = {
 /** The warning codes of labs with clustered (Raft) OVN databases. */
 export const raftWarnings: WarningCodes = {
   ...centralWarnings,
-  'client/few-addresses': 'The clients on a node know too few servers to survive a loss that the database survives.',
+  'client/few-addresses':
+    'The clients on a node know too few servers or relays to survive a loss that the database survives.',
   'replica/leftover': 'The cluster still counts the vote of a server that no longer exists.',
   'replica/lost-entries': 'A database file is incomplete because the disk was full. Its server cannot start again.',
 };

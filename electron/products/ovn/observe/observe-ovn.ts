@@ -24,7 +24,7 @@ import { buildUnformedWarning, addUnfinishedMembers } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
 import { adviseUpgradeBeforeConversion } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
-import { addRestrictedClients, checkClientRemotes, type RemotesFinding } from './remotes.ts';
+import { addRestrictedClients, buildUnresolvedNotice, checkClientRemotes, type RemotesFinding } from './remotes.ts';
 import { ClientRoutes } from './routes/client-routes.ts';
 import { splitRemotes } from './routes/endpoints.ts';
 import { resolveNodeName } from './routes/node-names.ts';
@@ -303,13 +303,14 @@ class OvnWatch implements ProductWatch {
     const { id } = database;
     return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
       const remotes = state === 'running' ? splitRemotes(this.#getRemotesSetting(node, id)) : [];
-      const reachedNodes = this.routes.resolveRemotes(node, id, remotes);
-      const finding = checkClientRemotes(request.name, view, {
-        node,
-        databaseId: id,
-        namedNodes: reachedNodes,
-        completeRemotes,
-      });
+      const paths = this.routes.resolveRemotes(node, id, remotes);
+      const { runningNames: runningNodes } = nodes;
+      const isUnresolved = id === 'sb' && (paths ?? []).length === 0 && remotes.length > 0;
+      const finding =
+        isUnresolved && this.#chassis?.isConnected(node) === true
+          ? { clients: [], warning: buildUnresolvedNotice(node, view, remotes) }
+          : paths &&
+            checkClientRemotes(request.name, view, { node, databaseId: id, paths, runningNodes, completeRemotes });
       // The settings are updated a moment after a member is added or removed. So the warning has the delay of the kind
       // `absent`, for something that is missing but may be about to appear.
       return finding !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [finding] : [];

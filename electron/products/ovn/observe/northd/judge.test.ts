@@ -12,6 +12,7 @@ const running = (role: NorthdStatus['role'], sb = true): Partial<NorthdFacts> =>
 const [active, standby, paused] = [running('active'), running('standby'), running('paused')];
 const stopped = { state: 'stopped' } as const;
 const all = ['node-1', 'node-2', 'node-3'];
+const direct = (servers: readonly string[]) => servers.map((server) => ({ via: [], server }));
 const quote = { node: 'node-1', text: 'the line' };
 
 /** The result for a watched lab that has been like this for some seconds. */
@@ -22,7 +23,7 @@ function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Par
     state: null,
     hasRun: true,
     isExpected: true,
-    remoteNodes: { nb: all, sb: all },
+    paths: { nb: direct(all), sb: direct(all) },
   };
   const instances = each.map((one, at) => ({ ...usual, node: `node-${at + 1}`, ...one }));
   const nb = cluster(['up', 'up', 'up']);
@@ -91,7 +92,7 @@ test('a lost connection only counts if it lasts, and while the databases work', 
 });
 
 test('a standby without the Northbound can get the lock when its holder or the leader is lost', () => {
-  const { predictions } = after(60, [standby, active, { ...standby, remoteNodes: { nb: [], sb: all } }]);
+  const { predictions } = after(60, [standby, active, { ...standby, paths: { nb: [], sb: direct(all) } }]);
   expect(predictions.map(({ without }) => without)).toEqual([['node-2'], ['node-1']]);
   expect(after(60, [standby, active, running('standby', false)]).predictions).toEqual([]);
 });
@@ -115,20 +116,22 @@ test('an active one that passes nothing on keeps the others from working', () =>
 });
 
 test('one that is active in another database does not count', () => {
-  const elsewhere = { ...active, remoteNodes: { nb: all, sb: [] } };
+  const elsewhere = { ...active, paths: { nb: direct(all), sb: [] } };
   expect(after(2, [active, standby, elsewhere]).dependency.nodes).toEqual(['node-1', 'node-2']);
 });
 
-test('the only server that every northd knows cannot be lost', () => {
-  const reaches = { nb: ['node-1'], sb: all };
-  const each = [active, standby, standby].map((one) => ({ ...one, remoteNodes: reaches }));
+test.each([
+  ['server', direct(['node-1'])],
+  ['proxy', [{ via: ['node-1'], server: null }]],
+])('the only %s that every northd knows cannot be lost', (_what, nb) => {
+  const each = [active, standby, standby].map((one) => ({ ...one, paths: { nb, sb: direct(all) } }));
   expect(after(0, each).predictions).toEqual([
     { without: ['node-1'], fails: 'ovn-northd only has the address of node-1' },
   ]);
 });
 
 test('a standby without the Northbound could get the lock, also beside a single one that works', () => {
-  const misdirected = { ...standby, remoteNodes: { nb: [], sb: all } };
+  const misdirected = { ...standby, paths: { nb: [], sb: direct(all) } };
   const { predictions } = after(60, [stopped, active, misdirected]);
   expect(predictions).toContainEqual({ without: ['node-1'], fails: expect.stringContaining('node-3 could become') });
 });

@@ -6,6 +6,7 @@ import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { unresponsiveReasonTexts } from '../daemons/daemon-advice.ts';
 import type { UnresponsiveReason } from '../daemons/daemon-process.ts';
 import type { IsDue, TimedNode } from '../daemons/delays.ts';
+import { listPossibleLeaders, type RemotePath } from '../routes/resolve-remotes.ts';
 import type { NorthdBacklog } from './backlog.ts';
 import type { NorthdStatus } from './source.ts';
 
@@ -20,11 +21,8 @@ export interface NorthdFacts extends TimedNode {
   readonly hasRun: boolean;
   /** Whether the recipe runs a northd on this node. */
   readonly isExpected: boolean;
-  /**
-   * For each database, the nodes whose servers northd is configured to connect to (its remotes). Null while that is
-   * unknown.
-   */
-  readonly remoteNodes: Readonly<Record<'nb' | 'sb', readonly string[] | null>>;
+  /** For each database, where the remotes of northd lead. Null while that is unknown. */
+  readonly paths: Readonly<Record<'nb' | 'sb', readonly RemotePath[] | null>>;
 }
 
 /** Everything from which the health of ovn-northd in a lab is judged. */
@@ -172,7 +170,7 @@ function classifyInstance(
  * Returns why one northd does not work, or null. Its connections are only judged while clients can use both databases.
  */
 function findFault(
-  { remoteNodes }: NorthdFacts,
+  { paths }: NorthdFacts,
   state: NorthdStatus | UnresponsiveReason,
   { databases, backlog }: NorthdInputs,
   areDatabasesUsable: boolean,
@@ -182,7 +180,7 @@ function findFault(
   if (state.role === 'paused') return { kind: 'paused' };
   if (!areDatabasesUsable) return null;
   const isKnownToLackLeader = (id: 'nb' | 'sb') =>
-    remoteNodes[id]?.includes(getQuorum(databases[id]).leader ?? '') === false;
+    listPossibleLeaders(paths[id])?.includes(getQuorum(databases[id]).leader ?? '') === false;
   const misdirectedId = databaseIds.find(isKnownToLackLeader);
   if (misdirectedId !== undefined) return { kind: 'misdirected', databaseId: misdirectedId };
   const disconnectedId = databaseIds.find((id) => !state.isConnectedTo[id]);
@@ -247,18 +245,22 @@ function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
 }
 
 /**
- * Predicts the losses of a voter after which no northd works, because each remaining northd has only the server on that
- * voter as its remote for one of the databases.
+ * Predicts the losses of a node after which no northd works, because each remaining northd has only the server or proxy
+ * on that node as its remote for one of the databases.
  */
 function predictSingleRemoteFailures(
   working: readonly NorthdFacts[],
   databases: NorthdInputs['databases'],
 ): readonly FailoverPrediction[] {
   if (!hasElections(databases.nb)) return [];
-  return getQuorum(databases.nb).voting.flatMap((lostNode) => {
+  const proxyNodes = working
+    .flatMap(({ paths }) => databaseIds.flatMap((id) => paths[id] ?? []))
+    .flatMap(({ via }) => via);
+  return [...new Set([...getQuorum(databases.nb).voting, ...proxyNodes])].flatMap((lostNode) => {
+    const avoidsLostNode = ({ via, server }: RemotePath) => server !== lostNode && !via.includes(lostNode);
     // A northd whose remotes are unknown is assumed to reach another server.
-    const survivesLoss = ({ node, remoteNodes }: NorthdFacts) =>
-      node !== lostNode && databaseIds.every((id) => remoteNodes[id]?.some((server) => server !== lostNode) !== false);
+    const survivesLoss = ({ node, paths }: NorthdFacts) =>
+      node !== lostNode && databaseIds.every((id) => paths[id]?.some(avoidsLostNode) !== false);
     return working.some(survivesLoss)
       ? []
       : [{ without: [lostNode], fails: `ovn-northd only has the address of ${lostNode}` }];

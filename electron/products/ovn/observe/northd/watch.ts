@@ -179,7 +179,7 @@ export class NorthdWatch implements ObserverPart {
       const source = this.#sources.get(node);
       if (source === undefined || foundNode.state !== 'running' || this.#isCut(foundNode)) return [];
       const { state, hasRun } = source;
-      const resolveServers = (id: 'nb' | 'sb') => this.routes.resolveRemotes(node, id, this.listRemotes(node, id));
+      const resolve = (id: 'nb' | 'sb') => this.routes.resolveRemotes(node, id, this.listRemotes(node, id));
       const isExpected = runsOnEveryMember ? members.includes(node) : node === leader;
       return [
         {
@@ -189,7 +189,7 @@ export class NorthdWatch implements ObserverPart {
           state,
           hasRun,
           isExpected,
-          remoteNodes: { nb: resolveServers('nb'), sb: resolveServers('sb') },
+          paths: { nb: resolve('nb'), sb: resolve('sb') },
         },
       ];
     });

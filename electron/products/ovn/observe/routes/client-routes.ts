@@ -17,7 +17,7 @@ import {
   type ServerRoute,
 } from './endpoints.ts';
 import { ListenerSource } from './listener-source.ts';
-import { isLoopback, resolveRemotes, type PortUse } from './resolve-remotes.ts';
+import { isLoopback, resolveRemotes, type PortUse, type RemotePath } from './resolve-remotes.ts';
 import { resolveNodeName } from './node-names.ts';
 
 type DatabaseId = 'nb' | 'sb';
@@ -83,12 +83,18 @@ export class ClientRoutes {
     return database?.replicas.find((replica) => replica.node === node && replica.kind !== 'none')?.clientAddress;
   }
 
-  /** Resolves a client's remotes to the nodes whose servers they reach. Returns null if that cannot be determined. */
-  resolveRemotes(clientNode: string, id: DatabaseId, remotes: readonly string[]): readonly string[] | null {
-    const numericRemotes = remotes.map((remote) => resolveNodeName(this.lab.nodes, remote));
-    return resolveRemotes(numericRemotes, {
+  /** Resolves a client's remotes to its paths to the servers. Returns null if that cannot be determined. */
+  resolveRemotes(clientNode: string, id: DatabaseId, remotes: readonly string[]): readonly RemotePath[] | null {
+    const { socket = '', name = '' } = this.ovn.databases.find((database) => database.id === id) ?? {};
+    return resolveRemotes(remotes, {
       clientNode,
-      socketPath: this.ovn.databases.find((database) => database.id === id)?.socket ?? '',
+      socketPath: socket,
+      resolveHostName: (node, remote) =>
+        resolveNodeName(this.lab.nodes, remote).replace(
+          /(?<=^(?:tcp|ssl):)[a-z][^:]*/i,
+          (host) => this.#sources.get(node)?.lookUpHost(host) ?? host,
+        ),
+      findRelaySources: (node, portOrPath) => this.#sources.get(node)?.findRelaySources(name, portOrPath) ?? null,
       findNodeByAddress: (host) => this.lab.nodes.findNameByAddress(host),
       hasSharedAddress: this.ovn.getDeployedSharedAddress !== undefined,
       getPortUse: (node, endpoint) => this.#getPortUse(id, node, endpoint),
@@ -178,7 +184,7 @@ export class ClientRoutes {
     const known = [...(served ?? []), ...(this.#listServed(id === 'nb' ? 'sb' : 'nb', node) ?? []), ...raftEndpoints];
     if (known.some((one) => one.port === port)) return 'none';
     // A server that is down cannot tell, so the clients' setting is believed.
-    if (served === null) return 'database';
+    if (served === null && this.getServerAddress(id, node) !== undefined) return 'database';
     // Another program may pass the connection on, as a relay or a proxy does.
     const isOpen = this.#sources.get(node)?.running?.listeners.some((listener) => listener.port === port);
     return isOpen === false ? 'none' : 'unknown';

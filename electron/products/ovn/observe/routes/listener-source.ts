@@ -8,13 +8,18 @@ import {
   type Listener,
   type RunningPrograms,
 } from '../../../../core/observers/running-programs.ts';
+import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
+import { tryRead } from '../../../../lib/try-read.ts';
 import { readListeners, type OvsdbListeners } from '../../client/listeners.ts';
 import type { TlsFiles } from '../../client/tls-files.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
-import { listServerEndpoints, type Endpoint } from './endpoints.ts';
+import { listServerEndpoints, splitRemotes, type Endpoint } from './endpoints.ts';
+import { normalisePath } from './resolve-remotes.ts';
 
 /** The daemons that are clients of the databases. northd is first, since no role restricts what it may write. */
 const clientPrograms = ['ovn-northd', 'ovn-controller'];
+
+const hostsTimeoutMs = 3000;
 
 /**
  * Polls what runs in a node, and asks its OVSDB servers for their remotes whenever their processes or sockets have
@@ -28,6 +33,8 @@ export class ListenerSource extends RunningProgramsSource {
   readonly #endpointsCache = new Map<string, readonly Endpoint[] | null>();
   #serverSockets: readonly Listener[] | null = null;
   #clientTlsFiles: TlsFiles | null = null;
+  /** The node's `/etc/hosts`. Null until a host name is looked up, since it is only read from then on. */
+  #hosts: string | null = null;
   #reportedJson = '';
 
   constructor(
@@ -56,6 +63,34 @@ export class ListenerSource extends RunningProgramsSource {
     return endpoints;
   }
 
+  /** Returns the address of a name in the node's `/etc/hosts`. Null if it has none, or the file was not read yet. */
+  lookUpHost(name: string): string | null {
+    if (this.#hosts === null) super.refresh();
+    this.#hosts ??= '';
+    const entries = this.#hosts.split('\n').map((line) => line.replace(/#.*/, '').trim().split(/\s+/));
+    return entries.find(([address = '', ...names]) => !address.includes(':') && names.includes(name))?.[0] ?? null;
+  }
+
+  /**
+   * Returns the sources of the relay that listens on this port or Unix socket, from its argument
+   * `relay:DATABASE:REMOTES` (ovsdb(7)). Null if no relay of this database does.
+   */
+  findRelaySources(databaseName: string, portOrPath: number | string): readonly string[] | null {
+    const { running } = this;
+    const prefix = `relay:${databaseName}:`;
+    const [sources] = (running === null ? [] : findPrograms(running, 'ovsdb-server')).flatMap((server) => {
+      const argument = server.argv.find((word) => word.startsWith(prefix));
+      if (running === null || argument === undefined) return [];
+      const isListening =
+        listListenersOf(running, server).some(({ port }) => port === portOrPath) ||
+        listOptionValues(server.argv, '--remote').some(
+          (one) => normalisePath(one.replace(/^punix:/, '')) === portOrPath,
+        );
+      return isListening ? argument.slice(prefix.length) : [];
+    });
+    return sources === undefined ? null : splitRemotes(sources);
+  }
+
   /** Also reads the remotes again, because a server can change its protocol and keep its port. */
   override refresh(): void {
     this.#stateAtRead.clear();
@@ -64,6 +99,11 @@ export class ListenerSource extends RunningProgramsSource {
 
   protected override async pollOnce(): Promise<void> {
     await super.pollOnce();
+    const { sockets } = this.sourceOptions;
+    if (this.#hosts !== null) {
+      const file = await tryRead(readNodeFile(sockets, 'file:/etc/hosts', hostsTimeoutMs * sockets.timeoutFactor));
+      this.#hosts = file?.toString() ?? this.#hosts;
+    }
     const { running } = this;
     this.#serverSockets = running === null || this.failure !== null ? null : listServerSockets(running);
     this.#clientTlsFiles = running && findClientTlsFiles(running);
@@ -72,7 +112,7 @@ export class ListenerSource extends RunningProgramsSource {
     const outdated = this.databases.filter(({ id }) => this.#stateAtRead.get(id) !== state);
     await Promise.all(
       outdated.map(async (database) => {
-        const listeners = await readListeners(this.sourceOptions.sockets, database);
+        const listeners = await readListeners(sockets, database);
         this.#endpointsCache.clear();
         if (listeners === null) return void this.#listenersById.delete(database.id);
         this.#listenersById.set(database.id, listeners);
@@ -83,7 +123,7 @@ export class ListenerSource extends RunningProgramsSource {
 
   protected override afterPoll(): void {
     super.afterPoll();
-    const json = JSON.stringify([...this.#listenersById]);
+    const json = JSON.stringify([...this.#listenersById, this.#hosts]);
     if (json === this.#reportedJson) return;
     this.#reportedJson = json;
     this.sourceOptions.onChange();
