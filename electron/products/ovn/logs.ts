@@ -9,6 +9,21 @@ export const ovsFormat: LogFormat = {
   timestampPattern: /^([\dT:.-]+Z)\|/,
   levelPattern: /^\d+\|[^|]*\|(\w+)\|/,
   levelsByName: { dbg: 'debug', warn: 'warning', err: 'error', emer: 'error' },
+  routinePatterns: [
+    // Statistics, and the details that follow a slow iteration of the main loop.
+    ...['memory', 'memory_trim', 'coverage', 'poll_loop', 'pmd_perf'].map((module) => `|${module}*|INFO|`),
+    '|connmgr|INFO|* flow_mods ',
+    '|timeval*|WARN|faults: ',
+    '|timeval*|WARN|disk: ',
+    '|timeval*|WARN|context switches: ',
+    // Harmless complaints at each start and each join.
+    'failed to initialize representor VIF plug provider',
+    "add_server_reply even though we're already part",
+    // A local client, such as the observer, has hung up.
+    '|WARN|unix#*: * error: Broken pipe',
+    '|WARN|unix#*: * error: Connection reset by peer',
+    '|WARN|unix#*: connection dropped (',
+  ],
 };
 
 /** Declares log files in Open vSwitch's format that are in one folder. @param names the file names without `.log` */

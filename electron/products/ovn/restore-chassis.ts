@@ -4,11 +4,13 @@ import { deriveMacAddress } from '../../../shared/network/mac-address.ts';
 import { commandsStep, nodeCommand, procedureStep } from '../../core/recipes/commands.ts';
 import type { ActionRequest } from '../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../core/recipes/recipe.ts';
+import { serviceCommand } from '../../core/recipes/service-commands.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { findNodeAddress } from '../../engines/nodes/addresses.ts';
 import { chassisOptionsStep } from './chassis-options.ts';
 import { formatAllRemotes } from './client/remote-settings.ts';
 import { getDatapathType } from './datapath.ts';
+import { ovnServices } from './services.ts';
 import { chooseWorkload } from './workloads/choose-workload.ts';
 import { buildDemoInterfaceArgs, getDemoPortName } from './workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from './workloads/mtu.ts';
@@ -96,7 +98,11 @@ function planRestore(actionRequest: ActionRequest, programPrefix: OvnProgramPref
     procedureStep('connect', 'Connect it to the Southbound', async (operator) => {
       await operator.run(addSettings({ 'ovn-remote': remotes }));
       for (const name of restoredPorts) await operator.run(waitUntilInstalledCommand(programPrefix, { name, node }));
-      return '';
+      // In the image `ovn`, northd reads its remotes from these settings when it starts.
+      const { exitCode } = await operator.attempt(nodeCommand(node, 'pgrep', '-f', '^ovn-northd .*--ovnnb-db= '));
+      if (exitCode !== 0) return '';
+      await operator.run(serviceCommand(resources.nodes, node, 'restart', ovnServices.northd));
+      return 'ovn-northd had started without its remotes, and was restarted.';
     }),
   ];
 }

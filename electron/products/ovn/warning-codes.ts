@@ -16,6 +16,7 @@ const centralWarnings: WarningCodes = {
   'northd/none-active': 'Every ovn-northd that works is a standby, so changes do not reach the Southbound.',
   'northd/not-working':
     'ovn-northd on a node is stopped, paused, frozen or not connected, or does not pass on changes.',
+  'replica/no-socket': 'A database server runs, but the file of one of its Unix sockets was deleted.',
 };
 
 /** The warning codes of labs with clustered (Raft) OVN databases. */

@@ -34,6 +34,7 @@ import { ovsLogs } from '../logs.ts';
 import { microovnTroubles } from './troubles.ts';
 import { withStoppedDaemons } from './observe/stopped-daemons.ts';
 import { withFormerMemberWarnings } from './observe/former-members.ts';
+import { withMemberDiagnoses } from './observe/member-diagnoses.ts';
 import { withMicroovnAdvice } from './observe/product-advice.ts';
 import { withTunnelAddressWarnings } from './observe/tunnel-addresses.ts';
 import { microovnRecoverAction } from './recover.ts';
@@ -261,7 +262,7 @@ export const microovn = defineRecipe({
   observe: observeWith(
     (lab) => {
       const ovn = withMicroovnAdvice(lab, withTunnelAddressWarnings(lab, watchOvn(lab, sources)));
-      return withFormerMemberWarnings(lab.request.name, withStoppedDaemons(lab, ovn));
+      return withMemberDiagnoses(lab, withFormerMemberWarnings(lab.request.name, withStoppedDaemons(lab, ovn)));
     },
     {
       probesPeers: true,

@@ -17,7 +17,7 @@ import { listActiveBackupWarnings } from './sync/warnings.ts';
 import { SyncWatch } from './sync/watch.ts';
 import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import { ServicePoller } from '../../../core/recipes/service-poller.ts';
-import { listStoppedServerWarnings } from './stopped-servers.ts';
+import { listDeletedSocketWarnings, listStoppedServerWarnings } from './stopped-servers.ts';
 import { resolveNodeName } from './routes/node-names.ts';
 
 type ReplicationWatch = RaftDatabaseWatch | SyncWatch;
@@ -130,6 +130,13 @@ export class OvnDatabases implements ObserverPart {
     const isWorkingVoter = (node: string) =>
       this.#raftWatches.some((raft) => getQuorum(raft.getView()).voting.includes(node));
     return [
+      ...this.#replicationWatches.flatMap(({ database, sources }) =>
+        listDeletedSocketWarnings(
+          { lab, nodes: this.lab.nodes.all, serverDefinition: database },
+          sources,
+          hasPersisted,
+        ),
+      ),
       ...this.#replicationWatches.flatMap((one) =>
         listOvsdbWarnings(
           { lab, database: one.getView(), serverPaths: one.database, isMember: isWorkingVoter },

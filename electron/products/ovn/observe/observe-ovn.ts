@@ -2,7 +2,7 @@ import { hasElections } from '../../../../shared/model/replication.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { ChassisView } from '../../../../shared/model/logical-view.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
-import type { Warning } from '../../../../shared/model/warning.ts';
+import { isSameProblem, type Warning } from '../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/problem-debouncer.ts';
@@ -12,8 +12,9 @@ import { toObserved } from '../../../core/observers/poll-nodes.ts';
 import { createOvsdbProbe } from '../client/probe.ts';
 import { formatAllRemotes, remoteKeys } from '../client/remote-settings.ts';
 import { ChassisWatch } from './chassis/watch.ts';
-import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
+import { findNoQuote, LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
+import { listOvnDiagnoses } from './diagnoses.ts';
 import { NetworkReader } from './network/reader.ts';
 import { hasLoadedMarker } from '../data/loaded-marker.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
@@ -53,6 +54,7 @@ class OvnWatch implements ProductWatch {
   /** The observer of the chassis, or null if the lab's nodes are not chassis. */
   readonly #chassis: ChassisWatch | null;
   readonly #northbound: TablesWatch;
+  readonly #southbound: TablesWatch;
   readonly #networkReader: NetworkReader;
   /** The product's list of members, or null if it has none. */
   readonly #membership: ProductMembership | null;
@@ -115,6 +117,7 @@ class OvnWatch implements ProductWatch {
           lab.addPart(new SchemaCheck(lab, database, contents[database.id].tablesWatch)),
         );
     this.#northbound = contents.nb.tablesWatch;
+    this.#southbound = contents.sb.tablesWatch;
     this.#networkReader = new NetworkReader(contents.nb, contents.sb, {
       findNodeOfChassis: (chassis) => this.#findChassisNode(chassis),
       isNodeRunning: (node) => nodes.getState(node) === 'running',
@@ -135,11 +138,7 @@ class OvnWatch implements ProductWatch {
     const { startedBy } = this.sources.northd;
     if (startedBy !== this.#cachedNorthdStarter) this.#cachedObservations = null;
     this.#cachedNorthdStarter = startedBy;
-    // The two wrappers supply `hasPersisted`, which delays warnings, and `findQuote`, which searches logs. They wrap
-    // the whole build, so that they can afterwards forget the problems and logs that it has not asked about.
-    this.#cachedObservations ??= this.#debouncer.runRound(this.lab.now(), (hasPersisted) =>
-      this.#logQuotes.evaluateWarnings((findQuote) => this.#buildObservations(hasPersisted, findQuote)),
-    );
+    this.#cachedObservations ??= this.#observe();
     const [nbGlobalRow] = this.#northbound.tables.getTable('NB_Global').values();
     // Members whose workload port was never connected are marked as unfinished. That depends on the current time, so it
     // is not cached. It is skipped if the Northbound was loaded from a user's file, which could look like an
@@ -147,6 +146,19 @@ class OvnWatch implements ProductWatch {
     return this.sources.hasWorkloads === true && !hasLoadedMarker(nbGlobalRow)
       ? addUnfinishedMembers(this.#cachedObservations, this.lab)
       : this.#cachedObservations;
+  }
+
+  /** Builds the observations, with the warnings that are not confirmed yet. */
+  #observe(): Observations {
+    // The two wrappers supply `hasPersisted`, which delays warnings, and `findQuote`, which searches logs. They wrap
+    // the whole build, so that they can afterwards forget the problems and logs that it has not asked about.
+    const observations = this.#debouncer.runRound(this.lab.now(), (hasPersisted) =>
+      this.#logQuotes.evaluateWarnings((findQuote) => this.#buildObservations(hasPersisted, findQuote)),
+    );
+    const { hasSuspects, isSuspected } = this.#debouncer;
+    const { warnings, unconfirmed = [] } = observations;
+    const supposed = [...(hasSuspects ? this.#databases.warnings(isSuspected, findNoQuote) : []), ...unconfirmed];
+    return { ...observations, unconfirmed: supposed.filter((one) => !warnings.some((due) => isSameProblem(due, one))) };
   }
 
   /**
@@ -172,18 +184,7 @@ class OvnWatch implements ProductWatch {
     const { databases } = northd;
     const chassisNodes = logical.chassis.map((view) => ({ ...view, node: this.#findChassisNode(view) }));
     const nodesWithChassis = new Set(chassisNodes.map(({ node }) => node));
-    const { tunnels, warnings: chassisWarnings } = this.#evaluateChassis(
-      { networkState, databases, chassisNodes, members },
-      findQuote,
-    );
-    const remotesFindings = this.#faultDelays.runRound((isDue) =>
-      databases.flatMap((one) => this.#checkRemotes(one, isDue)),
-    );
-    // A node whose client fails already has a warning with that error, so it gets no warning about too few remotes.
-    const failingNodes = [
-      ...chassisWarnings.map(({ node }) => node),
-      ...probedDatabases.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
-    ];
+    const chassis = this.#evaluateChassis({ networkState, databases, chassisNodes, members }, findQuote);
     const northdVersions = new Map(nodeNames.map((node) => [node, this.#northd.getVersion(node)]));
     // The nodes whose deploy was interrupted before their database servers were started.
     const unformedNodes = nodes.runningNames.filter(
@@ -193,11 +194,56 @@ class OvnWatch implements ProductWatch {
       members === null
         ? this.#listRunningServices(node, databases, nodesWithChassis)
         : getListedServices(members, node);
+    const knownWarnings = [
+      ...unformedNodes.map((node) => buildUnformedWarning(this.lab.request.name, node)),
+      ...this.#databases.warnings(hasPersisted, findQuote),
+      ...probedDatabases.flatMap((one) => one.warnings),
+      ...this.routes.listUntestedWarnings(),
+      ...databases
+        .flatMap((one) => this.#listSchemaWarnings(one))
+        .map((warning) => adviseUpgradeBeforeConversion(this.lab.request.name, warning, northdVersions)),
+      ...northd.warnings.map((warning) => this.#northd.linkToLostSettings(warning, chassis.warnings)),
+      ...chassis.warnings,
+    ];
+    // A node whose client fails already has a warning with that error, so it gets no warning about too few remotes.
+    const failingNodes = [
+      ...chassis.warnings.flatMap(({ code, node }) => (code === 'product/diagnosis' ? [] : node)),
+      ...probedDatabases.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
+    ];
+    const brokenChassisNodes = chassis.warnings
+      .filter(({ code }) => code === 'chassis/not-working')
+      .map(({ node }) => node);
+    const diagnosisFacts = {
+      lab: this.lab.request.name,
+      nodes: nodes.all,
+      databases,
+      logical,
+      southbound: this.#southbound.tables,
+      labChassisNames: chassisNodes.flatMap(({ name, node }) => (node === null ? [] : name)),
+      warnings: knownWarnings,
+    };
+    const checkTimed = (isDue: IsDue) => {
+      // An ovn-controller that does not work depends on no node.
+      const remotesFindings = databases
+        .flatMap((one) => this.#checkRemotes(one, isDue))
+        .filter(({ warning }) => warning.database !== 'sb' || !brokenChassisNodes.includes(warning.node));
+      const remotesWarnings = remotesFindings
+        .map(({ warning }) => warning)
+        .filter(({ node }) => !failingNodes.includes(node));
+      return { remotesFindings, warnings: [...remotesWarnings, ...listOvnDiagnoses(diagnosisFacts, isDue)] };
+    };
+    const timed = this.#faultDelays.runRound(checkTimed);
+    const warnings = [...knownWarnings, ...timed.warnings];
+    const supposedWarnings = [
+      ...(northd.unconfirmed ?? []),
+      ...chassis.unconfirmed,
+      ...this.#faultDelays.suppose((isDue) => checkTimed(isDue).warnings),
+    ];
     return {
-      databases: databases.map((database) => addRestrictedClients(database, remotesFindings)),
+      databases: databases.map((database) => addRestrictedClients(database, timed.remotesFindings)),
       members: members?.map(({ member }) => member) ?? [],
       nodesWithoutServer: this.#listChassisOnlyMembers(nodesWithChassis, logical.sb.answers),
-      tunnels,
+      tunnels: chassis.tunnels,
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#markIfConnected(view)) },
       network,
       services: new Map(nodeNames.map((node) => [node, listServices(node)])),
@@ -209,18 +255,8 @@ class OvnWatch implements ProductWatch {
       ),
       answers: new Map(nodeNames.map((node) => [node, this.#observeNode(node)])),
       unfinishedMembers: new Set(unformedNodes),
-      warnings: [
-        ...unformedNodes.map((node) => buildUnformedWarning(this.lab.request.name, node)),
-        ...this.#databases.warnings(hasPersisted, findQuote),
-        ...probedDatabases.flatMap((one) => one.warnings),
-        ...this.routes.listUntestedWarnings(),
-        ...databases
-          .flatMap((one) => this.#listSchemaWarnings(one))
-          .map((warning) => adviseUpgradeBeforeConversion(this.lab.request.name, warning, northdVersions)),
-        ...northd.warnings,
-        ...chassisWarnings,
-        ...remotesFindings.map(({ warning }) => warning).filter(({ node }) => !failingNodes.includes(node)),
-      ],
+      warnings,
+      unconfirmed: supposedWarnings,
     };
   }
 
@@ -245,7 +281,7 @@ class OvnWatch implements ProductWatch {
     const { logical, chassisLags, northdVersion } = networkState;
     const southbound = databases.find(({ id }) => id === 'sb');
     const southboundWorks = logical.sb.answers && southbound !== undefined && acceptsWrites(southbound);
-    if (this.#chassis === null) return { tunnels: [], warnings: [] };
+    if (this.#chassis === null) return { tunnels: [], warnings: [], unconfirmed: [] };
     return this.#chassis.evaluate(
       {
         listChassis: (node) => chassisNodes.filter((one) => one.node === node),

@@ -67,6 +67,29 @@ export function listStoppedServerWarnings(
   });
 }
 
+/** Returns the warnings about servers that run, but whose socket was deleted. Only a restart creates it again. */
+export function listDeletedSocketWarnings(
+  {
+    lab,
+    nodes,
+    serverDefinition: { id, short, service },
+  }: Pick<StoppedServerFacts, 'lab' | 'nodes' | 'serverDefinition'>,
+  servers: readonly { readonly node: string; readonly deletedSocket: string | null }[],
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  return servers.flatMap(({ node, deletedSocket }): readonly Warning[] => {
+    if (deletedSocket === null || !hasPersisted(`${id} socket ${node}`, debounceMs)) return [];
+    const message = `${short} runs on ${node}, but its socket ${deletedSocket} is missing. Local commands and Quorate cannot query it.`;
+    const command =
+      service &&
+      (service.startCommand?.replace(' start ', ' restart ') ??
+        formatServiceCommand(nodes, node, 'restart', { unit: service.unit ?? service.name, runitName: service.name }));
+    const advice =
+      command === undefined ? { fix: 'Restart the server.' } : advise(lab, 'Restart it', { do: 'type', node, command });
+    return [{ code: 'replica/no-socket', message, ...advice, node, subjects: [deletedSocket], database: id }];
+  });
+}
+
 /**
  * Lists the known causes of a crash, each with its advice. The patterns match the log messages of ovsdb-server 3.1 and
  * 3.5.

@@ -30,16 +30,17 @@ export class MemberStatusPoller {
   #polledFingerprint: string | null = null;
   #currentFingerprint = '';
   #isPolling = false;
+  #failedNode: string | null = null;
   #stopTimer: () => void = () => {};
   #isClosed = false;
 
   /**
    * @param controlSocketPath the path of the daemon's control socket in a node
-   * @param chooseNode returns a node whose daemon responds, or null if there is none
+   * @param chooseNode returns a node whose daemon responds, if possible another than `failedNode`, or null
    */
   constructor(
     private readonly controlSocketPath: string,
-    private readonly chooseNode: () => RespondingNode | null,
+    private readonly chooseNode: (failedNode: string | null) => RespondingNode | null,
     private readonly onChange: () => void,
   ) {}
 
@@ -77,7 +78,7 @@ export class MemberStatusPoller {
     this.#isPolling = true;
     this.#stopTimer();
     this.#polledFingerprint = this.#currentFingerprint;
-    const node = this.chooseNode();
+    const node = this.chooseNode(this.#failedNode);
     const response =
       node === null
         ? null
@@ -85,6 +86,7 @@ export class MemberStatusPoller {
     this.#isPolling = false;
     if (this.#isClosed) return;
     const members = response === null ? [] : parseMemberStatuses(response);
+    if (members.length === 0) this.#failedNode = node?.name ?? null;
     const statuses = new Map(members.map(({ name, status }) => [name, status]));
     const haveStatusesChanged = JSON.stringify([...statuses]) !== JSON.stringify([...this.#statuses]);
     this.#statuses = statuses;

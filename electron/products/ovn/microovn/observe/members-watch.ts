@@ -34,7 +34,11 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     socketPath: string,
   ) {
     this.#memberTable = ovn.watchTables('cluster', memberTables);
-    this.#statusPoller = new MemberStatusPoller(socketPath, () => this.#chooseNodeToQuery(), lab.reportChange);
+    this.#statusPoller = new MemberStatusPoller(
+      socketPath,
+      (failedNode) => this.#chooseNodeToQuery(failedNode),
+      lab.reportChange,
+    );
     this.#unjoinedSources = lab.openSources(
       (options) =>
         new UnjoinedSource({
@@ -80,13 +84,14 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     return this.#unjoinedSources.get(node)?.answers === true || this.ovn.isResponding(node);
   }
 
-  /** Returns a member that responds, preferably one that is not cut, or null if there is none. */
-  #chooseNodeToQuery(): RespondingNode | null {
+  /** Returns the first responding member after `failedNode`, preferably one that is not cut. Null if there is none. */
+  #chooseNodeToQuery(failedNode: string | null = null): RespondingNode | null {
     const { nodes, getSockets } = this.lab;
     const memberNames = new Set(this.members.map(({ member }) => member.name));
-    const [preferredNode] = nodes.preferConnected(
+    const candidates = nodes.preferConnected(
       nodes.all.filter(({ node }) => memberNames.has(node) && this.#isResponding(node)),
     );
+    const preferredNode = candidates[(candidates.findIndex(({ node }) => node === failedNode) + 1) % candidates.length];
     return preferredNode === undefined ? null : { name: preferredNode.node, sockets: getSockets(preferredNode.id) };
   }
 }

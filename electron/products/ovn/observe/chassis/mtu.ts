@@ -1,6 +1,6 @@
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { tunnelOverheadBytes } from '../../workloads/mtu.ts';
-import type { ChassisContext } from './causes.ts';
+import type { ChassisContext } from './facts.ts';
 import type { SwitchInterface } from './interfaces.ts';
 
 /**

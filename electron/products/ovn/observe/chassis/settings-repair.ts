@@ -3,7 +3,7 @@ import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { formatSetExternalIdsCommand } from '../../client/remote-settings.ts';
 import { splitRemotes } from '../routes/endpoints.ts';
 import { isLoopback } from '../routes/resolve-remotes.ts';
-import type { ChassisContext, ChassisFacts } from './causes.ts';
+import type { ChassisContext, ChassisFacts } from './facts.ts';
 
 /** Matches the values of `ovn-encap-type` that ovn-controller supports. */
 export const encapTypes = /\b(?:geneve|vxlan|stt)\b/;

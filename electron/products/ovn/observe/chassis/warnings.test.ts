@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import { ovnSources } from '../../info.ts';
 import { createManualFaultDelays } from '../../../../../test/fakes/products/fault-delays.ts';
-import type { ChassisFacts } from './causes.ts';
+import type { ChassisFacts } from './facts.ts';
 import type { SwitchInterface } from './interfaces.ts';
 import { listChassisWarnings } from './warnings.ts';
 
@@ -121,6 +121,11 @@ test.each<[string, Lab, string]>([
     },
     `${set}ovn-encap-type=geneve`,
   ],
+  [
+    'an underlay that is down',
+    { state: 'down', third: { interfaces: [{ ...underlay, isDown: true }] } },
+    'ip link set eth1 up',
+  ],
   ['a new system-id', { third: { isRegistered: false } }, `${set}system-id=node-3`],
   [
     'a wrong ovn-remote',
@@ -184,5 +189,16 @@ test.each<[string, readonly SwitchInterface[], string | undefined]>([
 test('a chassis that has lost all settings is restored by one action', () => {
   expect(firstWarnings({ third: { fault: disconnected, settings: new Map() } }, 0)?.found).toMatchObject([
     { remedies: [{ do: 'action', action: 'restore-chassis', node: 'node-3' }] },
+  ]);
+});
+
+test('passes on the errors of interfaces, and a workload that is down', () => {
+  const interfaces = [
+    { ...device('tap', 'other', 0), error: 'No such device' },
+    { ...workload, isDown: true },
+  ];
+  expect(firstWarnings({ third: { interfaces } }, 0)?.found.map(({ message }) => message)).toEqual([
+    'Open vSwitch on node-3 reports an error of the interface tap: No such device.',
+    'Open vSwitch on node-3 reports the workload vm as down.',
   ]);
 });

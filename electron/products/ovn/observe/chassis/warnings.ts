@@ -5,14 +5,9 @@ import type { Advice } from '../../../../../shared/verdict/remedy.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { tunnelOverheadBytes } from '../../workloads/mtu.ts';
 import type { IsDue } from '../daemons/delays.ts';
-import {
-  explainChassis,
-  isOlderThanNorthd,
-  findVersionMismatchLine,
-  type ChassisContext,
-  type ChassisFacts,
-  type ChassisProblem,
-} from './causes.ts';
+import { explainChassis, isOlderThanNorthd, findVersionMismatchLine, type ChassisProblem } from './causes.ts';
+import type { ChassisContext, ChassisFacts } from './facts.ts';
+import { listInterfaceDiagnoses, suggestUnderlayRepair } from './interface-warnings.ts';
 import { suggestMtuRepair } from './mtu.ts';
 import { encapTypes, suggestSettingsRepair } from './settings-repair.ts';
 
@@ -34,9 +29,11 @@ export interface ChassisWarningInputs extends ChassisContext {
 export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
   const assessments = inputs.allChassis.map((chassis) => ({ chassis, ...assessChassis(inputs, chassis, isDue) }));
   const workingChassis = assessments.filter(({ isWorking }) => isWorking).map(({ chassis }) => chassis);
+  const tunnelWarnings = listTunnelWarnings(inputs, listBrokenTunnels(inputs, workingChassis, isDue));
   return [
     ...assessments.flatMap(({ warning }) => warning ?? []),
-    ...listTunnelWarnings(inputs, listBrokenTunnels(inputs, workingChassis, isDue)),
+    ...tunnelWarnings,
+    ...workingChassis.flatMap((chassis) => listInterfaceDiagnoses(inputs.labName, chassis, tunnelWarnings, isDue)),
   ];
 }
 
@@ -85,7 +82,7 @@ function listBrokenTunnels(
     // A `half` tunnel exists at one end only. That is to be expected while the Southbound does not work.
     const isBroken = state === 'down' || lostPacketBytes !== undefined || (state === 'half' && southboundWorks);
     if (workingEnds.length < 2 || !isBroken) return false;
-    return isDue(`${from} ${to} ${state}`, state === 'half' ? 'half' : 'down', workingEnds);
+    return isDue(`${from} ${to} ${state}`, state === 'down' || state === 'half' ? state : 'narrow', workingEnds);
   });
 }
 
@@ -142,7 +139,10 @@ function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonl
     subjects: peers,
   });
   return [
-    ...findSuspects(deadTunnels, (node) => suggestSettingsRepair(inputs, node, 'tunnels')).map((suspect): Warning => ({
+    ...findSuspects(
+      deadTunnels,
+      (node) => suggestSettingsRepair(inputs, node, 'tunnels') ?? suggestUnderlayRepair(inputs, node),
+    ).map((suspect): Warning => ({
       code: 'tunnel/down',
       message: `Packets do not cross ${describeTunnels(suspect)}, although the nodes are running.`,
       ...buildAdvice(suspect, `Tunnels use UDP port 6081 on ${network}.`),

@@ -6,8 +6,8 @@ import { findNodeAddress, listDetachedAddresses } from '../../../../engines/node
 import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';
 import { ChassisSource } from './source.ts';
 import { FaultDelays } from '../daemons/delays.ts';
-import type { FindQuote } from '../daemons/log-quotes.ts';
-import type { ChassisContext, ChassisFacts } from './causes.ts';
+import { findNoQuote, type FindQuote } from '../daemons/log-quotes.ts';
+import type { ChassisContext, ChassisFacts } from './facts.ts';
 import { listChassisWarnings } from './warnings.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import { SwitchSource } from './switch-source.ts';
@@ -118,7 +118,7 @@ export class ChassisWatch implements ObserverPart {
   evaluate(
     registry: ChassisRegistry,
     findLogQuote: FindQuote,
-  ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
+  ): { readonly tunnels: readonly TunnelView[] } & Record<'warnings' | 'unconfirmed', readonly Warning[]> {
     const { nodes, request } = this.lab;
     const tunnels = this.#evaluateTunnels();
     const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
@@ -139,7 +139,13 @@ export class ChassisWatch implements ObserverPart {
       findQuote: findLogQuote,
     };
     // `isDue` tells whether a problem has lasted long enough for a warning.
-    return { tunnels, warnings: this.#warningDebouncer.runRound((isDue) => listChassisWarnings(warningInputs, isDue)) };
+    return {
+      tunnels,
+      warnings: this.#warningDebouncer.runRound((isDue) => listChassisWarnings(warningInputs, isDue)),
+      unconfirmed: this.#warningDebouncer.suppose((isDue) =>
+        listChassisWarnings({ ...warningInputs, findQuote: findNoQuote }, isDue),
+      ),
+    };
   }
 
   close(): void {
@@ -163,7 +169,8 @@ export class ChassisWatch implements ObserverPart {
         tunnelEnds: source?.tunnelEnds ?? [],
       };
     });
-    const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
+    const getMtu = ({ node }: FoundNode) => findWorkloadMtu(this.switches.get(node)?.interfaces ?? []);
+    const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index, mtu: getMtu(node) }]));
     // A pair is two nodes of which at least one has a tunnel end towards the other.
     const pairs = listTunnelPairs(tunnelEndsByNode, (address) => nodes.findNameByAddress(address));
     const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, nodesByName));
@@ -230,11 +237,11 @@ export class ChassisWatch implements ObserverPart {
   /**
    * Returns what the probe needs to test the tunnel between a pair of nodes. Returns null if no test is needed or
    * possible.
-   * @param nodes the lab's nodes by name, each with its `index` in the lab's list
+   * @param nodes the lab's nodes by name, each with its `index` in the lab's list, and its workloads' `mtu`
    */
   #buildProbedTunnel(
     pair: TunnelPair,
-    nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>,
+    nodes: ReadonlyMap<string, FoundNode & { readonly index: number; readonly mtu: number }>,
   ): ProbedTunnel | null {
     // A test is pointless if even a successful one would not make the tunnel `up`, e.g. because a node is stopped.
     const isUpIfPacketsCross = buildTunnelView(pair, /* carriesPackets */ true).state === 'up';
@@ -249,8 +256,7 @@ export class ChassisWatch implements ObserverPart {
       // The probe stores its results under the keys of both ends. A key changes when the node is replaced or restarted
       // (`since`), or when the end is reconfigured, so that an outdated result is not used.
       const key = [node.id, node.since, openFlowPort, remoteAddress].join(' ');
-      const mtu = isSlow ? 0 : findWorkloadMtu(this.switches.get(reportingNode)?.interfaces ?? []);
-      return [{ ...node, bridge, port: openFlowPort, mtu, key }];
+      return [{ ...node, bridge, port: openFlowPort, mtu: isSlow ? 0 : node.mtu, key }];
     });
     if (firstEnd === undefined || secondEnd === undefined) return null;
     // Tunnels with a lower rank are tested first. Those between nodes that are adjacent in the lab's list have the

@@ -72,3 +72,22 @@ test('waits for the socket of a daemon that starts, but not of one that ends', a
   hangUp('ended');
   expect(await askedSoon()).toBe('silent');
 });
+
+test.each([
+  [
+    'has opened its control socket',
+    '0000: 00000002 00000000 00010000 0001 01 77 /var/run/ovn-northd.412.ctl\n',
+    'silent',
+  ],
+  ['is still starting', '', 'failing'],
+])('a daemon without a pid file that %s', async (_, boundSockets, silence) => {
+  const toHex = (text: string) => Buffer.from(text).toString('hex');
+  const files = {
+    ...wanted('u'),
+    '/proc/412/stat': '412 (ovn-northd) S 1 412\n',
+    '/proc/net/unix': boundSockets,
+    'programs:': `P 412 0 ${toHex('ovn-northd')} ${toHex('ovn-northd\0--pidfile')}\n`,
+  };
+  const daemon = { program: 'ovn-northd', runFolder: '/run', service: 'northd' };
+  expect(await new DaemonConnection(socketsWith(files), daemon).diagnose()).toBe(silence);
+});

@@ -3,6 +3,7 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
 import { parseProcessStat } from '../../../../lib/process-stat.ts';
 import { readRunitWantedState } from '../../../../core/observers/runit-state.ts';
+import { isSocketBound } from '../ovsdb/bound-sockets.ts';
 import { tryRead } from '../../../../lib/try-read.ts';
 
 /** A daemon of OVN or Open vSwitch in a node. */
@@ -66,7 +67,7 @@ export class DaemonProcess {
     return state === processStates.dead || state === processStates.zombie ? null : Number(pid);
   }
 
-  /** Searches the node's processes for a daemon that was started by hand, with another pid file or with none. */
+  /** Searches the node's processes for a daemon whose pid file was deleted, or that was started without it. */
   async #searchPid(): Promise<string | undefined> {
     const { program, runFolder } = this.daemon;
     // A node has several processes of ovsdb-server, which their name does not tell apart.
@@ -77,12 +78,15 @@ export class DaemonProcess {
       programs: [],
       listeners: [],
     };
-    // A daemon that is about to write the usual pid file is still starting. With `--monitor`, the daemon is the child.
-    const usualOptions = new Set(['--pidfile', `--pidfile=${runFolder}/${program}.pid`]);
+    // With `--monitor`, the daemon is the child.
     const daemon = findPrograms(running, program).findLast(
-      ({ argv }) => argv.length > 1 && !argv.some((word) => usualOptions.has(word) || word === '--version'),
+      ({ argv }) => argv.length > 1 && !argv.includes('--version'),
     );
-    this.#lastSearch = { at: Date.now(), pid: daemon?.pid.toString() };
+    // A daemon that is about to write the usual pid file is still starting. It opens its control socket after that.
+    const isStarting =
+      daemon?.argv.some((word) => word === '--pidfile' || word === `--pidfile=${runFolder}/${program}.pid`) === true &&
+      !(await isSocketBound(this.sockets, `${runFolder}/${program}.${daemon.pid}.ctl`));
+    this.#lastSearch = { at: Date.now(), pid: isStarting ? undefined : daemon?.pid.toString() };
     return this.#lastSearch.pid;
   }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { createManualFaultDelays } from '../../../../../test/fakes/products/fault-delays.ts';
+import { FaultDelays, type IsDue } from './delays.ts';
 
 test.for([
   ['a backlog is shown again at once', true, 0, true],
@@ -21,4 +22,21 @@ test('a backlog that returns minutes later has to last again', () => {
   expect([seen(100_000), seen(120_000), seen(300_000)]).toEqual([false, true, true]);
   delays.round(301_000, () => null);
   expect(seen(500_000)).toBe(false);
+});
+
+test('supposes that a problem is due once it has lasted for a moment, beside those that are due', () => {
+  let now = 100_000;
+  const delays = new FaultDelays({ now: () => now, getSettledMs: () => now, reportChange: () => {} });
+  const nodes = [{ since: -100_000, timeoutFactor: 1 }];
+  const check = (isDue: IsDue) => (['certain', 'slow'] as const).filter((kind) => isDue(kind, kind, nodes));
+  const results = [0, 2000, 23_000].map((ms) => {
+    now += ms;
+    return [delays.runRound(check), delays.suppose(check)];
+  });
+  delays.close();
+  expect(results).toEqual([
+    [['certain'], []],
+    [['certain'], ['certain', 'slow']],
+    [['certain', 'slow'], []],
+  ]);
 });

@@ -1,5 +1,5 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
+import { ProblemDebouncer, suspicionMs } from '../../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
 /** How long a node may take to start its daemons. */
@@ -35,6 +35,8 @@ const debounceMs = {
   stalled: { preexisting: 6000, newlyAppeared: 15_000 },
   /** A tunnel that passes no packets. */
   down: { preexisting: 0, newlyAppeared: 5000 },
+  /** A tunnel that only passes small packets, which no startup explains. */
+  narrow: { preexisting: 0, newlyAppeared: 5000 },
   /** A tunnel that exists at one end only. */
   half: { preexisting: 5000, newlyAppeared: 25_000 },
 };
@@ -76,6 +78,7 @@ export class FaultDelays {
    * backlog.
    */
   readonly #dueBacklogSeenAt = new Map<string, Millis>();
+  #dueKeys = new Set<string>();
   #lastRoundAt = 0;
   #isWarningImminent = false;
 
@@ -101,6 +104,7 @@ export class FaultDelays {
     const now = this.lab.now();
     const wasPreexistingByKey = this.#isPreexistingByKey;
     this.#isPreexistingByKey = new Map();
+    this.#dueKeys = new Set();
     this.#isWarningImminent = false;
     this.#forgetLongHiddenBacklogs(now);
     this.#lastRoundAt = now;
@@ -109,6 +113,7 @@ export class FaultDelays {
         const backlogKey = `${key} ${nodes.map(({ since }) => since).join()}`;
         if (this.#dueBacklogSeenAt.has(backlogKey)) {
           this.#dueBacklogSeenAt.set(backlogKey, now);
+          this.#dueKeys.add(key);
           return true;
         }
         // This is decided when a problem first appears, and then carried over to later rounds.
@@ -118,9 +123,19 @@ export class FaultDelays {
         const isProblemDue = hasPersisted(key, delayMs * getTimeoutFactor(nodes));
         if (!isProblemDue && isPreexisting) this.#isWarningImminent = true;
         if (isProblemDue && isBacklog) this.#dueBacklogSeenAt.set(backlogKey, now);
+        if (isProblemDue) this.#dueKeys.add(key);
         return isProblemDue;
       }),
     );
+  }
+
+  /**
+   * Returns what `check` would have found in the last round if the problems that are still being timed had been due, or
+   * nothing if there were none. It records nothing.
+   */
+  suppose<T>(check: (isDue: IsDue) => readonly T[]): readonly T[] {
+    if (!this.#debouncer.hasSuspects) return [];
+    return check((key) => this.#dueKeys.has(key) || this.#debouncer.isSuspected(key, suspicionMs));
   }
 
   #forgetLongHiddenBacklogs(now: Millis): void {
@@ -149,7 +164,7 @@ function getNewProblemDelayMs(kind: ProblemKind, nodes: readonly TimedNode[], no
 
 /** Whether one of the nodes was still starting at this time, and the problem is of a kind that a startup can cause. */
 function mayBeCausedByStartup(kind: ProblemKind, nodes: readonly TimedNode[], at: Millis): boolean {
-  if (kind === 'certain' || kind === 'ended') return false;
+  if (kind === 'certain' || kind === 'ended' || kind === 'narrow') return false;
   const startupMs = nodeStartupMs * getTimeoutFactor(nodes);
   return !nodes.every(({ since }) => at - (since ?? 0) >= startupMs);
 }

@@ -16,6 +16,9 @@ const recentWindowMs = 30_000;
  */
 export type FindQuote = (node: string, path: string, patterns: readonly RegExp[]) => Quote | null;
 
+/** Reads no log. Only the message of a warning that is not confirmed yet is shown. */
+export const findNoQuote: FindQuote = () => null;
+
 interface LogTail {
   /** The last lines of the log, or null until the first read has finished. */
   lines: readonly LogLine[] | null;
@@ -76,8 +79,8 @@ export class LogQuotes implements ObserverPart {
 
 /** Returns the last recent line that matches the most preferred pattern, or null if none does. */
 export function findBestLogLine(lines: readonly LogLine[], patterns: readonly RegExp[]): Quote | null {
-  // The period ends at the last line other than memory statistics, which are still logged long after an error.
-  const lastLoggedAt = lines.findLast(({ text }) => !text.includes('|memory|'))?.at ?? 0;
+  // Statistics are still logged long after an error, and so do not end the period.
+  const lastLoggedAt = lines.findLast(({ isRoutine }) => isRoutine !== true)?.at ?? 0;
   const candidateLines = lines.filter(
     ({ at, text }, index) =>
       lastLoggedAt - at <= recentWindowMs && !isResolvedConnectionFailure(text, lines.slice(index)),

@@ -38,6 +38,8 @@ export const northboundTables: TableRequests = {
 /** The monitored tables of OVN_Southbound (ovn-sb(5)). */
 export const southboundTables: TableRequests = {
   SB_Global: requestColumns('nb_cfg options'),
+  BFD: requestColumns('logical_port dst_ip status'),
+  Service_Monitor: requestColumns('logical_port ip port status'),
   Chassis: requestColumns('name hostname other_config', 'encaps'),
   Chassis_Private: requestColumns('name nb_cfg'),
   Datapath_Binding: requestColumns('external_ids'),

@@ -109,6 +109,11 @@ export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv
   };
 }
 
+/** Returns the remote that northd uses if its option for a database is empty. */
+export const getDefaultRemote = (id: string): string => `unix:/run/ovn/ovn${id}_db.sock`;
+
 /** Reads the remotes of a database from northd's command line. If its option is repeated, the last one wins. */
-export const parseNorthdRemotes = (argv: readonly string[], id: string): readonly string[] =>
-  splitRemotes(listOptionValues(argv, `--ovn${id}-db`).at(-1));
+export function parseNorthdRemotes(argv: readonly string[], id: string): readonly string[] {
+  const list = listOptionValues(argv, `--ovn${id}-db`).at(-1);
+  return list === '' ? [getDefaultRemote(id)] : splitRemotes(list);
+}

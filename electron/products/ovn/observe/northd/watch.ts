@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
 import { findNodeAddress, listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
@@ -7,12 +7,12 @@ import type { NodeSources } from '../../../../core/observers/node-sources.ts';
 import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import { formatAllRemotes } from '../../client/remote-settings.ts';
 import { FaultDelays } from '../daemons/delays.ts';
-import type { FindQuote } from '../daemons/log-quotes.ts';
+import { findNoQuote, type FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';
 import type { ClientRoutes } from '../routes/client-routes.ts';
 import type { NorthdBacklog } from './backlog.ts';
 import { judgeNorthd, type NorthdFacts, type NorthdJudgement } from './judge.ts';
-import { NorthdSource } from './source.ts';
+import { getDefaultRemote, NorthdSource } from './source.ts';
 import { northdDaemon, listNorthdWarnings } from './warnings.ts';
 import { FailedCommitDetector } from './failed-commits.ts';
 
@@ -23,6 +23,8 @@ export interface NorthdResult {
    */
   readonly databases: readonly DatabaseView[];
   readonly warnings: readonly Warning[];
+  /** The warnings as they would be if the faults that are still being timed were due. */
+  readonly unconfirmed?: readonly Warning[];
 }
 
 /** Returns the status that a northd has reported. Null before the initial poll, and while it is unresponsive. */
@@ -77,6 +79,16 @@ export class NorthdWatch implements ObserverPart {
     return getReportedStatus(this.#sources.get(node)?.state ?? null)?.remotes[id] ?? [];
   }
 
+  /** A northd that has started without the settings of Open vSwitch is repaired together with them. */
+  linkToLostSettings(warning: Warning, chassisWarnings: readonly Warning[]): Warning {
+    const { node = '' } = warning;
+    const cause = chassisWarnings.find((one) => one.node === node && one.remedies?.[0]?.do === 'action');
+    const hasNoRemotes = this.listRemotes(node, 'nb').includes(getDefaultRemote('nb'));
+    return cause !== undefined && hasNoRemotes
+      ? { ...warning, remedies: [], followsFrom: toReference(cause) }
+      : warning;
+  }
+
   getVersion(node: string): string | null {
     return this.#sources.get(node)?.version ?? null;
   }
@@ -126,16 +138,19 @@ export class NorthdWatch implements ObserverPart {
     // A northd that has never run is a missing step of the setup. Its warning is marked as `unfinished`, which hides it
     // while the cluster is being formed.
     const hasNeverRun = ({ node }: Warning) => this.#sources.get(node ?? '')?.hasRun === false;
-    return {
-      databases: databases.map((database) => (database === nb ? northboundWithNorthd : database)),
-      warnings: listNorthdWarnings(judgement, {
+    const listWarnings = (someJudgement: NorthdJudgement, findQuote: FindQuote) =>
+      listNorthdWarnings(someJudgement, {
         lab: this.lab.request.name,
         nodes: this.lab.nodes.all,
         setup: this.ovn.northd,
-        findQuote: findLogLine,
+        findQuote,
         getOption,
         getRunScript: (node) => this.#sources.get(node)?.runScript ?? null,
-      }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
+      }).map((warning): Warning => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning));
+    return {
+      databases: databases.map((database) => (database === nb ? northboundWithNorthd : database)),
+      warnings: listWarnings(judgement, findLogLine),
+      unconfirmed: this.#faultDelays.suppose((isDue) => listWarnings(judgeNorthd(inputs, isDue), findNoQuote)),
     };
   }
 

@@ -4,6 +4,7 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { isSocketBound } from './bound-sockets.ts';
 import { OvsdbMonitors } from './monitors.ts';
 import { OvsdbConnection, type InactivityProbe } from './ovsdb-connection.ts';
 
@@ -76,6 +77,8 @@ export const serverInactivityProbe: InactivityProbe = { idleMs: 1000, timeoutMs:
  */
 export const firstResponseTimeoutMs = 10_000;
 
+const socketCheckIntervalMs = 1000;
+
 /**
  * The observer's two connections to the ovsdb-server of one database on one node.
  * - `#connection` goes to the database socket, and shows whether the server responds. Each time that it connects, a new
@@ -94,6 +97,9 @@ export class DatabaseServer {
   #pollIntervalMs: number;
   #polledAt = 0;
   #stopTimer: () => void = () => {};
+  /** Whether the server still listens on its socket, but the socket's file was deleted. */
+  #isSocketDeleted = false;
+  #stopSocketCheck: () => void = () => {};
   #isClosed = false;
 
   constructor(private readonly options: DatabaseServerOptions) {
@@ -106,7 +112,10 @@ export class DatabaseServer {
       now,
       inactivityProbe: serverInactivityProbe,
       onSessionOpened: (session) => void this.#initialiseSession(session),
-      onChange: () => options.onChange(),
+      onChange: () => {
+        if (this.#connection.isProcessAbsent) void this.#checkSocket();
+        options.onChange();
+      },
     });
   }
 
@@ -121,12 +130,19 @@ export class DatabaseServer {
 
   /** Whether the server has stopped responding, or its first response is overdue. */
   get isUnresponsive(): boolean {
-    return this.#connection.isUnresponsive;
+    return this.#connection.isUnresponsive || (!this.responds && this.deletedSocket !== null);
   }
 
   /** Whether the node reports that no process listens on the socket. */
   get hasNoListener(): boolean {
-    return this.#connection.isProcessAbsent && !this.#isClosed;
+    return this.#connection.isProcessAbsent && !this.#isSocketDeleted && !this.#isClosed;
+  }
+
+  /** The path of a socket whose file is missing although the server runs, or null. */
+  get deletedSocket(): string | null {
+    const { socket, controlSocket } = this.options.database;
+    if (this.#connection.isProcessAbsent) return this.#isSocketDeleted ? socket : null;
+    return this.responds && this.#controlConnection?.isProcessAbsent === true ? controlSocket : null;
   }
 
   get lastAnswerAt(): Millis | null {
@@ -180,8 +196,21 @@ export class DatabaseServer {
   close(): void {
     this.#isClosed = true;
     this.#stopTimer();
+    this.#stopSocketCheck();
     this.#connection.close();
     this.#controlConnection?.close();
+  }
+
+  /** Tells a deleted socket from a stopped server. While the server runs, this is repeated, to notice when it exits. */
+  async #checkSocket(): Promise<void> {
+    const { sockets, database, onChange } = this.options;
+    const isDeleted = (await isSocketBound(sockets, database.socket)) && this.#connection.isProcessAbsent;
+    if (this.#isClosed) return;
+    this.#stopSocketCheck();
+    if (isDeleted) this.#stopSocketCheck = nodeTimers.after(socketCheckIntervalMs, () => void this.#checkSocket());
+    if (isDeleted === this.#isSocketDeleted) return;
+    this.#isSocketDeleted = isDeleted;
+    onChange();
   }
 
   /** Prepares a new session on the database socket, and lets the caller send its first requests. */
@@ -222,7 +251,9 @@ export class DatabaseServer {
         void this.poll();
       },
       onData: () => this.#connection.noteProcessResponded(),
-      onChange: () => {},
+      onChange: () => {
+        if (this.deletedSocket !== null) this.options.onChange();
+      },
     });
   }
 

@@ -144,7 +144,12 @@ export class DatabaseSource {
   get settled(): boolean {
     if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.isUnresponsive;
     const needsStatus = this.#row?.model === 'clustered' && !this.#hasLeftCluster;
-    return !needsStatus || this.#statusAt !== null;
+    return !needsStatus || this.#statusAt !== null || this.deletedSocket !== null;
+  }
+
+  /** See {@link DatabaseServer.deletedSocket}. */
+  get deletedSocket(): string | null {
+    return this.#server.deletedSocket;
   }
 
   /**

@@ -12,9 +12,9 @@ import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
 import { tryRead } from '../../../../lib/try-read.ts';
 import { readListeners, type OvsdbListeners } from '../../client/listeners.ts';
 import type { TlsFiles } from '../../client/tls-files.ts';
+import { normalisePath } from '../ovsdb/bound-sockets.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { listServerEndpoints, splitRemotes, type Endpoint } from './endpoints.ts';
-import { normalisePath } from './resolve-remotes.ts';
 
 /** The daemons that are clients of the databases. northd is first, since no role restricts what it may write. */
 const clientPrograms = ['ovn-northd', 'ovn-controller'];

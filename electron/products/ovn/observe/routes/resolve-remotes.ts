@@ -1,3 +1,4 @@
+import { normalisePath } from '../ovsdb/bound-sockets.ts';
 import { parseEndpoint, type Endpoint } from './endpoints.ts';
 
 /** What a client finds at an endpoint of a node: the server of its `database`, certainly `none`, or it is `unknown`. */
@@ -24,9 +25,6 @@ export interface RemoteFacts {
 
 /** Whether an IPv4 address only leads to the node that uses it. */
 export const isLoopback = (host: string): boolean => host.startsWith('127.');
-
-/** Returns a path below `/var/run` as that below `/run`. */
-export const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
 /** One way from a client to a server. It only works while all of its nodes do. */
 export interface RemotePath {

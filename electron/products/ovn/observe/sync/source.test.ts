@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { ovsdbSync } from '../../traits.ts';
@@ -113,7 +114,7 @@ test.each([
   });
   return new Promise<void>((resolve) => {
     const made: SyncSource = new SyncSource({
-      sockets: { open, timeoutFactor: 1 } as unknown as NodeSockets,
+      sockets: { open, stream: () => Readable.from([]), timeoutFactor: 1 } as unknown as NodeSockets,
       node: 'node-1',
       database: { ...database, file: '/nb.db' },
       now: () => 5,
@@ -125,4 +126,23 @@ test.each([
     });
     source = made;
   });
+});
+
+test('a server whose socket was deleted only counts as absent once it has exited', async () => {
+  let boundSockets = `0000: 00000002 00000000 00010000 0001 01 77 ${database.socket}\n`;
+  const open = (path: string): NodeSocket => ({
+    ...connections(() => {}),
+    onText: () => {},
+    onClose: () => {},
+    onAbsent: (listener) => void (path === database.socket && setImmediate(listener)),
+  });
+  const stream = () => Readable.from([Buffer.from(boundSockets)]);
+  const sockets = { open, stream, timeoutFactor: 1 } as unknown as NodeSockets;
+  const made = new SyncSource({ sockets, node: 'node-1', database, now: () => 5, onChange: () => {} });
+  source = made;
+  await vi.waitFor(() =>
+    expect([made.deletedSocket, made.isAbsent, made.settled]).toEqual([database.socket, false, true]),
+  );
+  boundSockets = '';
+  await vi.waitFor(() => expect([made.deletedSocket, made.isAbsent]).toEqual([null, true]), 5000);
 });

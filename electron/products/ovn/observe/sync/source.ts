@@ -147,6 +147,11 @@ export class SyncSource {
     return this.isAbsent ? this.#isAbsenceExplained : this.#server.isUnresponsive;
   }
 
+  /** See {@link DatabaseServer.deletedSocket}. */
+  get deletedSocket(): string | null {
+    return this.#server.deletedSocket;
+  }
+
   /** The monitors of the current session, for reading the contents. Null while the server does not respond. */
   get monitors(): OvsdbMonitors | null {
     return this.answers ? this.#server.monitors : null;
