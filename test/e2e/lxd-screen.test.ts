@@ -52,8 +52,11 @@ for (const nodes of [3, 9]) {
     for (const name of ['c59', 'lxdbr0']) await expect(chips.filter({ hasText: name })).toBeInViewport({ ratio: 0.9 });
 
     await nodeOn(page, 'node-1').focus();
-    await page.keyboard.press('Tab');
-    await expect(page.locator(':focus')).toHaveAccessibleName(/^Replication/);
+    // Three nodes are all voters, whose arrows have no labels.
+    if (nodes > 3) {
+      await page.keyboard.press('Tab');
+      await expect(page.locator(':focus')).toHaveAccessibleName(/^Replication/);
+    }
     await page.keyboard.press('Tab');
     await expect(chips.first()).toBeFocused();
     await page.keyboard.press('End');

@@ -136,9 +136,13 @@
       display: none;
     }
   }
-  @container database-bar (max-width: 560px) {
-    .method,
+  @container database-bar (max-width: 800px) {
     .secondary {
+      display: none;
+    }
+  }
+  @container database-bar (max-width: 560px) {
+    .method {
       display: none;
     }
   }

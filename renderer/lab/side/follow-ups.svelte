@@ -3,6 +3,7 @@
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Mark, { type MarkKind } from '../../parts/mark.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
   import type { LabOrigin } from '../lab-origin.svelte.ts';
   import { labWords } from '../words.ts';
   import Section from './section.svelte';
@@ -47,7 +48,7 @@
         <li>
           <Mark kind={marks[action.state]} size={14} />
           <span class="what">
-            <b class:finished={!isUnfinished(action)}>{title}</b>
+            <b class:finished={!isUnfinished(action)}><Unbroken text={title} /></b>
             <span class="state" class:uncertain={action.state === 'begun' || action.state === 'unknown'}>
               {words.followUpStates[action.state]}
             </span>
