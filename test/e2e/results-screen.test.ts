@@ -3,6 +3,8 @@ import { expect, type Page } from '@playwright/test';
 import { toStoredDrill } from '../../shared/model/drill.ts';
 import { toStoredExperiment, type ExperimentReport } from '../../shared/model/experiment.ts';
 import type { ResultEntry } from '../../shared/model/result.ts';
+import { toStoredWriting } from '../../shared/model/writing.ts';
+import { buildWritingView } from '../fakes/shared/writing.ts';
 import { expectAccessible } from './axe.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { splitBrain } from './lab/experiment-run.ts';
@@ -170,6 +172,33 @@ test('Keep writing leads to its incident, whose title has cause and effect, and 
   await expect(page.getByRole('row', { name: 'ARP' })).toContainText('84 B');
   await expectAccessible(page, 'a capture');
   expect(await saved(page, 'Save as pcap')).toBe('pcap');
+});
+
+test('an incident and the Keep writing that has measured it are one entry', async ({ page }) => {
+  const server = await openView(page, labView(healthy), { 'result.report': () => null });
+  const of = { lab: kept.lab, at: now };
+  const outages = [{ from: now, to: now + 49_200 }];
+  const client = { sessionAt: now - 5000, lostBefore: 0, outages, failedOn: [], lost: 37, atRisk: 0, isPartial: false };
+  const faults = [{ happened: 'node-1 was killed', at: now, quote: null }];
+  const headlines = [{ text: 'Cannot lose another node', ground: 'warn', ms: 60_000 }];
+  const view = buildWritingView({ startedAt: client.sessionAt, endedAt: now + 90_000, lost: 37, failed: 245 });
+  const writing = toStoredWriting(kept.lab, view, now);
+  server.send('results', [
+    {
+      kind: 'incident',
+      id: 'story',
+      ...of,
+      figures: { ...of, until: now + 60_000, isRepaired: true, faults, headlines, client },
+    },
+    { kind: 'writing', id: 'counts', lab: kept.lab, at: writing.at, figures: writing },
+  ]);
+  await go(page, '#/results');
+  await expect(rows(page)).toHaveText([/Writes stopped for 49.2\ss; 37 lost.*node-1 was killed/s]);
+  await expect(page.getByRole('article')).toContainText(
+    /Longest without writes\s*49.2\ss.*100 acknowledged, 245 failed/s,
+  );
+  await page.getByRole('link', { name: '37 of 100 writes lost' }).click();
+  await expect(answer(page)).toHaveText('37 of 100 writes lost');
 });
 
 test("a drill's report names the timers that differ from their defaults", async ({ page }) => {
