@@ -59,6 +59,7 @@ export class ExperimentLab {
   isLeaderless = false;
   /** If true, every server refuses the test clients, as after a user has turned authentication on. */
   needsLogin = false;
+  writeDelayMs = 0;
   readonly stores = new StoresInMemory();
   runs!: Runs;
   trials!: Trials;
@@ -290,6 +291,7 @@ export class ExperimentLab {
     const query = async <T>(isWrite: boolean, work: (rows: Set<string>) => T): Promise<T> => {
       if (!(await this.#listReachable(from)).includes(node)) throw new LabError('source/silent', 'no answer');
       if (this.needsLogin) throw new LabError('source/unreadable', 'no login');
+      if (isWrite && this.writeDelayMs > 0) await new Promise((resolve) => setTimeout(resolve, this.writeDelayMs));
       if (this.isLeaderless) {
         if ((await this.#listReachable(node)).length < 2) throw new LabError('source/unreadable', 'no quorum');
         const { rows } = this.server('node-1');

@@ -113,6 +113,15 @@ it('has a client on each side, and loses exactly the writes of the old primary w
   expect(view).toMatchObject({ state: 'writing', lost: onOld.length, atRisk: 0 });
 });
 
+it('counts the time in which the client of a new side cannot begin to write as an outage', async () => {
+  await writings.start('a');
+  await seconds(5);
+  lab.writeDelayMs = 10_000;
+  await lab.isolate('node-3');
+  await seconds(8);
+  expect(view).toMatchObject({ clients: [{ failed: 0 }, { node: 'node-3' }], lastPause: { to: null } });
+});
+
 it('loses nothing if the partition is healed', async () => {
   await writings.start('a');
   await seconds(5);

@@ -22,6 +22,9 @@ const failureHoldBackMs = 1000;
 /** A client that starts a process for each write is costly, so it waits this many times as long between writes. */
 const costlyIntervalFactor = 2.5;
 
+/** A client whose first write takes longer than this is held up by the cluster, and not by its own start. */
+const slowStartMs = 4000;
+
 /** The number of writes that stay in the history, for estimating the round-trip time. */
 const retainedWriteCount = 5;
 
@@ -53,6 +56,8 @@ export class SideClient {
   #lastFlushedWriteNumber = 0;
   #shouldWrite = false;
   #isReady = false;
+  /** Since when the client has been told to write. Null while it is not. */
+  #writingSince: Millis | null = null;
 
   constructor(
     private readonly clients: TrialClients,
@@ -104,6 +109,7 @@ export class SideClient {
 
   setWriting(shouldWrite: boolean): void {
     this.#shouldWrite = shouldWrite;
+    this.#writingSince = shouldWrite ? (this.#writingSince ?? Date.now()) : null;
     if (shouldWrite && this.#isReady) this.writer.startWriting();
     else this.writer.stopWriting();
   }
@@ -128,6 +134,7 @@ export class SideClient {
     const { tracksDowntime, leader, nodeStateAtClose } = options;
     const isLastFlush = nodeStateAtClose !== undefined;
     const countsFailures = nodeStateAtClose !== 'away';
+    if (tracksDowntime && this.#isHeldUpAtStart(ledger)) ledger.pauses.recordStall();
     for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWriteNumber)) {
       const { n, endedAt, result } = write;
       const isAcknowledged = result === 'acknowledged' && endedAt !== null;
@@ -145,6 +152,16 @@ export class SideClient {
         history.writes.find(({ n, result }) => n > this.#lastFlushedWriteNumber && result === 'acknowledged')
           ?.endedAt ?? null;
     history.forgetUpTo(this.#lastFlushedWriteNumber - retainedWriteCount);
+  }
+
+  /**
+   * A client that replaces another during an outage may just wait for its first write. That write neither fails, nor
+   * seems slow, because there is none to compare it with.
+   */
+  #isHeldUpAtStart(ledger: WriteLedger): boolean {
+    const since = this.#writingSince;
+    if (since === null || this.#lastFlushedWriteNumber > 0 || !ledger.isMeasurable(since)) return false;
+    return Date.now() - since > this.clients.scaleTimeout(slowStartMs);
   }
 
   /** Closes the client. Resolves when no write is in flight. */

@@ -72,6 +72,11 @@ export class WritePauseTracker {
     this.latestPause = { from: reopensLastPause ? latestPause.from : from, to: null };
   }
 
+  /** Begins a pause for a client whose first write is held up, if writes have worked before. */
+  recordStall(): void {
+    if (this.#lastAcknowledgedAt !== null) this.recordFailed(this.#lastAcknowledgedAt);
+  }
+
   /** Ends the ongoing pause, if there is one. */
   recordAcknowledged(at: Millis): void {
     this.#lastAcknowledgedAt = Math.max(at, this.#lastAcknowledgedAt ?? at);
