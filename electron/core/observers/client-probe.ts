@@ -407,6 +407,7 @@ class ClientPaths implements ObserverPart {
       node,
       database: id,
       quote,
+      subjects: [quote.node],
       ...this.probe.explainFailure(failure),
       // An `unfinished` warning is hidden while the cluster is being formed.
       ...(this.#haveWritesEverWorked ? {} : { unfinished: true }),

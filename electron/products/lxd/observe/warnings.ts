@@ -116,7 +116,10 @@ function adviseOnUnresponsiveApi(
 ): Advice & Pick<Warning, 'waitsFor'> {
   const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
   const vanishedNodes = database.replicas
-    .filter(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true))
+    .filter(
+      ({ answers, cut, cutFrom, kind }) =>
+        kind !== 'none' && (!answers || cut === true || cutFrom?.includes(leader) === true),
+    )
     .map(({ node }) => node);
   if (vanishedNodes.length === 0)
     return explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));

@@ -140,15 +140,20 @@ function listMissingAddressWarnings(
     cutLeader === undefined ? { code: 'failover/stuck' } : { code: 'node/away', node: cutLeader.node };
   const followsFrom = cause === undefined ? otherCause : toReference(cause);
   const hasActiveServer = databases.some((database) => getQuorum(database).leaders.length > 0);
-  return addressResources
-    .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
-    .filter(({ name }) => hasPersisted(`address ${name}`, debounceMs.missingAddress))
-    .map(({ name, on: believedLocations }) => ({
-      code: 'address/nowhere',
-      message: `No node has the address of ${name}, so clients cannot reach the databases.${believedLocations.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(believedLocations.map(({ node }) => node))}.`}`,
-      subjects: [name, ...believedLocations.map(({ node }) => node)],
-      ...(believedLocations.length === 0 ? { followsFrom } : adviseCommand(`pcs resource refresh ${name}`)),
-    }));
+  return (
+    addressResources
+      .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
+      // Pacemaker reports the address on its new node a moment before it is seen there, so that starts the time again.
+      .filter(({ name, on }) =>
+        hasPersisted(`address ${name} ${on.map(({ node }) => node).join()}`, debounceMs.missingAddress),
+      )
+      .map(({ name, on: believedLocations }) => ({
+        code: 'address/nowhere',
+        message: `No node has the address of ${name}, so clients cannot reach the databases.${believedLocations.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(believedLocations.map(({ node }) => node))}.`}`,
+        subjects: [name, ...believedLocations.map(({ node }) => node)],
+        ...(believedLocations.length === 0 ? { followsFrom } : adviseCommand(`pcs resource refresh ${name}`)),
+      }))
+  );
 }
 
 /** Warns about each daemon that keeps exiting. That needs no other node's view, so it works if all nodes have it. */
