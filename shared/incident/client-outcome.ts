@@ -35,7 +35,8 @@ export function updateClientOutcome(
   const someClientWrites = clients.some(({ writes }) => writes === 'acknowledged');
   const failing = clients.filter(({ writes }) => isOpen && someClientWrites && writes === 'failed');
   const isChecked = writing.lost !== null && writing.unchecked === 0 && writing.acknowledged > 0;
-  const atRisk = isChecked ? writing.atRisk : null;
+  // Writes stay at risk until a check says otherwise.
+  const atRisk = (isChecked ? writing.atRisk : null) ?? (previous?.atRisk || null);
   return {
     sessionAt: startedAt,
     lostBefore,

@@ -53,13 +53,17 @@ interface Plot {
   readonly repairs: RegExp;
   /** How many faults the user has injected. */
   readonly faultCount?: number;
+  /** Whether the repair really leads to a split brain for a while, which the card must not hide. */
+  readonly causesSplit?: boolean;
 }
 
 /**
  * Checks that the recorded states tell one true story: the card never vanishes, raises no alarm and offers no repair
  * after the repair, and ends as recovered. The states are logged in the test's output folder.
  */
-export async function expectOneStory(page: Page, { repairedAt, repairs, faultCount = 1 }: Plot): Promise<void> {
+export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
+  const { repairedAt, repairs, causesSplit = false } = plot;
+  const faultCount = (plot.faultCount ?? 1) + Number(causesSplit);
   const recorded = await page.evaluate(() => (globalThis as Recording).cardStates);
   const lines = recorded.map(({ at, text }) => `${new Date(at).toISOString()} ${text}`);
   await appendFile(test.info().outputPath('card.log'), `${lines.join('\n')}\n\n`);
@@ -71,7 +75,7 @@ export async function expectOneStory(page: Page, { repairedAt, repairs, faultCou
   const repaired = from(isRepaired, story);
   const list = (states: readonly CardState[], isFalse: (state: CardState) => boolean) =>
     states
-      .filter(isFalse)
+      .filter((state) => isFalse(state) && !(causesSplit && / is split\b/.test(`${state.title} ${state.status}`)))
       .slice(0, 3)
       .map((state) => lines[recorded.indexOf(state)]);
   const falseStates = {

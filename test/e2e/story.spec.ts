@@ -87,15 +87,20 @@ async function playStory(
     lastsUntilRepair ? /^Writes have stopped.* \d\d\ss/ : /^Writes (stopped|failed|went on)/,
     slow,
   );
-  const button = incident.getByRole('group', { name: 'Repairs', exact: true }).getByRole('button', { name: repair });
+  // An old primary of Valkey accepts writes until the Sentinels demote it, so its return can be a risky repair.
+  const causesSplit = recipe === 'valkey';
+  const button = incident.getByRole('group', { name: 'Ways to repair it' }).getByRole('button', { name: repair });
   await expect(button).toBeVisible(slow);
+  const needsConfirmation = (await button.innerText()).endsWith('…');
+  expect(causesSplit || !needsConfirmation).toBe(true);
   const repairedAt = Date.now();
   await button.click();
+  if (needsConfirmation) await new LabPage(page).agree(page.getByRole('dialog'));
   await expect.soft(incident.getByRole('status')).toContainText('Recovered', slow);
   await expect.soft(title).toHaveText(/(lost|at risk)$/);
   // An alarm can also follow a recovery that was announced too early.
   await page.waitForTimeout(10_000);
-  await expectOneStory(page, { repairedAt, repairs: repair, faultCount });
+  await expectOneStory(page, { repairedAt, repairs: repair, faultCount, causesSplit });
   const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
   if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
 }

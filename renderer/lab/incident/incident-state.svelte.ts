@@ -16,7 +16,7 @@ import type { RepairOption } from '../actions/repair.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { buildCardTitle, type CardTitle } from './card-title.ts';
-import { listFailoverWaits, type FailoverWait } from './running-timer.ts';
+import { KnownTimeouts, listFailoverWaits, type FailoverWait } from './running-timer.ts';
 import { storyByLab } from './story-by-lab.ts';
 import { buildIncidentTimeline, type TimelineRow } from './timeline.ts';
 
@@ -61,6 +61,8 @@ export class IncidentState {
 
   readonly #liveAnalysis = $derived.by(() => this.#analyse(this.lab.liveView, Infinity));
 
+  readonly #timeouts = new KnownTimeouts();
+
   #dismissedStoryAt = $state<number | null>(null);
 
   readonly #story = $derived.by(() => {
@@ -86,6 +88,7 @@ export class IncidentState {
     const analysis = isLive ? this.#liveAnalysis : this.#analyse(view, pastViews.requestedTime ?? 0);
     if (view === null || analysis === null) return null;
     const { notes, notice, verdict, acts, events } = analysis;
+    const viewWithTimeouts = isLive ? this.#timeouts.complete(view) : view;
     const isOutdated = liveStory?.phase === 'recovered' && findInterruption(view) !== null;
     const story = isLive && !isOutdated ? liveStory : null;
     const faults = story?.faults ?? analysis.faults;
@@ -116,7 +119,7 @@ export class IncidentState {
       faults,
       story,
       rows,
-      waits: listFailoverWaits(view, analysis.faults, events, writtenDatabase),
+      waits: listFailoverWaits(viewWithTimeouts, analysis.faults, events, writtenDatabase),
       ledBy: trial === undefined || isRepaired ? lesson : 'trial',
       mainRepair: lesson === null ? safeRepairs[0] : undefined,
       safeRepairs,

@@ -1,7 +1,9 @@
+import type { IncidentFault } from '../../../shared/incident/incident-fault.ts';
 import { getEventTime } from '../../../shared/incident/onset.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
+import { eventBurstMs } from '../recorder/marks.ts';
 
 /** A report of who leads a database. */
 export interface LeadershipReport {
@@ -42,3 +44,13 @@ export const findLeaderAt = (
 export const findLastLeader = (database: DatabaseView, events: readonly LabEvent[], time: Millis): string | null =>
   listLeadership(database, events).findLast(({ at, leader }) => at <= time && typeof leader === 'string')?.leader ??
   null;
+
+/** Returns the leader of a database if a fault has taken it down, or has cut it off from most nodes. */
+export function findHitLeader(
+  database: DatabaseView,
+  events: readonly LabEvent[],
+  fault: IncidentFault,
+): string | undefined {
+  const leader = fault.at === null ? null : findLeaderAt(database, events, fault.at - eventBurstMs);
+  return [...fault.nodes, ...(fault.sides?.[0] ?? [])].find((node) => node === leader);
+}

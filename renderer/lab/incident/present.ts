@@ -42,15 +42,15 @@ export function describePresent(
   const state = { mark: verdict.mark, text, risks: listLines([]) };
   if (findInterruption(view) !== null) return state;
   if (story?.phase === 'recovered') return verdict.healthy ? { ...state, mark: 'ok', text: words.recovered } : state;
-  const nodes = (view.recovering ?? []).map(({ node }) => node);
-  const catchingUp = nodes.length === 0 ? null : words.catchingUp(formatNodeList(nodes), nodes.length);
+  const catchingUp = describeCatchingUp(view);
   if (story?.phase === 'recovering') {
     const isIdle = view.runId === null && verdict.mark !== 'danger';
     return {
       mark: 'run',
       text: catchingUp ?? (story.healthyAt === null ? words.awaitingHealth : words.confirmingHealth),
       risks: [
-        { mark: 'run', text: `${text}.` },
+        // A headline such as "Unknown" says nothing here.
+        ...(verdict.mark === 'todo' ? [] : [{ mark: 'run', text: `${text}.` } as const]),
         ...state.risks,
         ...(isIdle ? [{ mark: 'run', text: words.nothingToDo } as const] : []),
       ],
@@ -60,6 +60,13 @@ export function describePresent(
   const risks = listLines([...(catchingUp === null ? [] : [`${catchingUp}.`]), ...listIncidentRisks(view, verdict)]);
   const wait = waits.find(({ timer }) => now < timer.startedAt + timer.ms);
   return wait === undefined ? { ...state, risks } : { ...wait, mark: 'run', risks };
+}
+
+/** Healed links disturb both of their ends, so the nodes that lag behind are only known after a node's own fault. */
+function describeCatchingUp({ recovering = [] }: LabView): string | null {
+  const nodes = recovering.filter(({ from }) => from !== 'links').map(({ node }) => node);
+  if (nodes.length > 0) return words.catchingUp(formatNodeList(nodes), nodes.length);
+  return recovering.length === 0 ? null : words.reconnecting;
 }
 
 /** Says whether clients can write, and names the nodes through which they cannot. */

@@ -6,10 +6,9 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { hasElections } from '../../../shared/model/replication.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
-import { eventBurstMs } from '../recorder/marks.ts';
 import { labWords } from '../words.ts';
 import { findFailoverTimer } from './explain-wait.ts';
-import { findLeaderAt } from './leadership.ts';
+import { findHitLeader } from './leadership.ts';
 
 const words = labWords.incident;
 
@@ -26,6 +25,24 @@ export interface RunningTimer {
 export interface FailoverWait {
   readonly text: string;
   readonly timer: RunningTimer;
+}
+
+/** Remembers each database's failure timeout, since in some products only the leader reports it. */
+export class KnownTimeouts {
+  readonly #msByDatabase = new Map<string, number>();
+
+  /** Returns the view with the last known timeout in each database that has no leader to report one. */
+  complete(view: LabView): LabView {
+    const databases = view.databases.map((database) => {
+      if (database.failureTimeoutMs !== undefined) this.#msByDatabase.set(database.id, database.failureTimeoutMs);
+      else if (getTally(database).leader !== null) this.#msByDatabase.delete(database.id);
+      const failureTimeoutMs = this.#msByDatabase.get(database.id);
+      return failureTimeoutMs === database.failureTimeoutMs || failureTimeoutMs === undefined
+        ? database
+        : { ...database, failureTimeoutMs };
+    });
+    return { ...view, databases };
+  }
 }
 
 /**
@@ -45,11 +62,13 @@ export function listFailoverWaits(
   const findWait = (database: DatabaseView): readonly FailoverWait[] => {
     const timer = findFailoverTimer(lab, database);
     const isAutomatic = hasElections(database) || database.promotedBy !== undefined;
-    const fault = faults.findLast(({ at, nodes, sides = [], act }) => {
-      const leader = at === null || act?.verb === 'stop' ? null : findLeaderAt(database, events, at - eventBurstMs);
-      return [...nodes, ...(sides[0] ?? [])].includes(leader ?? '');
+    const { state, leader } = getTally(database);
+    const fault = faults.findLast((one) => {
+      const hitLeader = one.act?.verb === 'stop' ? undefined : findHitLeader(database, events, one);
+      // A leader that is cut off still claims its role.
+      return hitLeader !== undefined && (state === 'no-leader' || leader === hitLeader);
     });
-    if (timer === null || !isAutomatic || fault?.at == null || getTally(database).state !== 'no-leader') return [];
+    if (timer === null || !isAutomatic || fault?.at == null) return [];
     return [
       {
         text: words.waitingFor(getLeadingRole(database), lab.databases.length === 1 ? null : database.short),

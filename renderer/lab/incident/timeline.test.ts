@@ -73,6 +73,16 @@ it('does not explain a quick takeover in one database while the written one stil
   expect(listExplainedMs(lab, [...failover(16), ...other], [kill])).toEqual([16_000]);
 });
 
+it('does not explain the election of a manager while the cut-off leader of the written database still leads', () => {
+  const manager = { ...raft, id: 'manager', electionTimer: 1000 };
+  const lab = buildLab([], {
+    ...buildViewWithLinkFaults([raft], partitionFaults([1], [2, 3])),
+    databases: [raft, manager],
+  });
+  const elections = [leads(1, 'node-1'), leads(11.3, 'node-2')].map((event) => ({ ...event, actor_id: 'manager' }));
+  expect(listExplainedMs(lab, [...before, ...elections], [did(10, 'partition')])).toEqual([]);
+});
+
 it('gives the duration of an outage that began later than its cause', () => {
   expect(tell(buildLab([killed(10)]), [], [kill], { from: at(12), to: at(15) }).slice(1)).toEqual([
     '+2 Writes stopped',

@@ -12,7 +12,7 @@ import { collectSnapshotEvents } from '../recorder/snapshot-runs.ts';
 import { labWords } from '../words.ts';
 import { listCauses, type Cause } from './causes.ts';
 import { explainWait } from './explain-wait.ts';
-import { findLeaderAt, type LeadershipReport } from './leadership.ts';
+import { findHitLeader, findLeaderAt, type LeadershipReport } from './leadership.ts';
 import { findIncidentStart } from './period.ts';
 import { reactionKinds, type Reaction } from './reaction.ts';
 import { listReactions } from './reactions.ts';
@@ -109,9 +109,13 @@ function findExplanation(reactions: readonly TimedReaction[], input: StoryInput)
     .filter(({ reaction: { cause }, takeover }) => cause !== undefined && isFailover(takeover, cause, input))
     .toSorted((a, b) => b.reaction.afterMs - a.reaction.afterMs);
   const hasOutage = writePauses.length > 0;
+  const written = lab.databases.find(({ id }) => id === writtenDatabase);
+  const isWrittenHit = input.faults.some(
+    (fault) => written && findHitLeader(written, input.events, fault) !== undefined,
+  );
   const failover =
     failovers.find(({ takeover }) => takeover.database.id === writtenDatabase) ??
-    (!hasOutage && lab.databases.every(hasWorkingLeader) ? failovers[0] : undefined);
+    (!hasOutage && !isWrittenHit && lab.databases.every(hasWorkingLeader) ? failovers[0] : undefined);
   // A server that is stopped cleanly hands over without a timer.
   if (failover === undefined || failover.reaction.cause?.fault?.act?.verb === 'stop') return null;
   const reaction = hasOutage

@@ -80,6 +80,7 @@ export const incidentWords = {
       `${Math.floor(elapsedMs / 1000)} of ${formatOutageDuration(ms, ms % 1000 === 0)}`,
     failoverTimerNote: 'Nobody takes over until it expires.',
     catchingUp: (nodes: string, count: number) => `${nodes} ${plural(count, 'is', 'are')} catching up`,
+    reconnecting: 'The nodes are reconnecting and catching up',
     awaitingHealth: 'Waiting until the lab is healthy',
     confirmingHealth: 'Checking that the lab stays healthy',
     nothingToDo: 'There is nothing to do.',
