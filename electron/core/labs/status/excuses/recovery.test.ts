@@ -143,3 +143,9 @@ it('does not excuse the fault of another node', () => {
   const warnings = [stopped('node-1')];
   expect(afterKill().explainWarnings(viewAt(5000, warnings, { since: start })).warnings).toEqual(warnings);
 });
+
+it("excuses another node's daemon that is still looking for the leader", () => {
+  const warning: Warning = { code: 'northd/not-working', message: '', ...unknown, node: 'node-2', peers: [] };
+  const view = afterKill().explainWarnings(viewAt(20_000, [warning], { since: start }, healthy));
+  expect(view.warnings[0]?.recoversFrom).toBe('start');
+});

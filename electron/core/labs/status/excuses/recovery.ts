@@ -66,6 +66,9 @@ export class Recovery {
       return null;
     }
     const nodes = active.map(({ node }) => node);
+    const hasServer = view.databases.some(({ replicas }) =>
+      replicas.some((one) => nodes.includes(one.node) && one.kind !== 'none'),
+    );
     return {
       nodes,
       announce: (shown) => ({
@@ -73,7 +76,8 @@ export class Recovery {
         state: isOnlyIncompleteBy(shown, nodes) ? this.#stateBefore : shown.state,
         recovering: active.map(({ node, from, since, until }) => ({ node, from, since, until })),
       }),
-      explains: (warning, isCausedByNodes) => isCausedByNodes && active.some((one) => canCause(one, warning)),
+      explains: (warning, isCausedByNodes) =>
+        (isCausedByNodes || (hasServer && seeksLeader(warning))) && active.some((one) => canCause(one, warning)),
       reword: (warning) => {
         const { from = 'start' } = active.find(({ node }) => listSubjects(warning).includes(node)) ?? active[0] ?? {};
         return adviseWaiting(warning, from, nodes.includes(warning.node ?? '') ? view : null);
@@ -113,6 +117,12 @@ export class Recovery {
     }
   }
 }
+
+/**
+ * Whether a warning is about a daemon that looks for the leader. It tries one server after the other, with growing
+ * pauses, so the absence of any server can still hold it up.
+ */
+const seeksLeader = ({ code, peers }: Warning): boolean => peers?.length === 0 && !code.startsWith('replica/');
 
 /** Whether a warning only says that something does not work yet. */
 const isSymptom = (warning: Warning): boolean =>
