@@ -97,7 +97,12 @@
     overflow: auto;
   }
   input {
+    height: 28px;
     margin: 4px 0 0;
+    padding: 0 8px;
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+    background: var(--surface);
   }
   span {
     display: block;
