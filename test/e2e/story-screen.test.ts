@@ -62,7 +62,7 @@ async function openAfterKill(page: Page, agoMs: number) {
       ] as const;
       server.push(view({ fate: { 1: 'silent' }, leaders: takenOver }, { recovering, warnings }));
     },
-    catchUp: () => server.push(view({ leaders: takenOver })),
+    catchUp: (more: Partial<LabView> = {}) => server.push(view({ leaders: takenOver }, more)),
   };
 }
 
@@ -94,6 +94,9 @@ test('one card goes from the outage to Recovered, with one duration, until it is
   await expect(now).toContainText('Recovered');
   await expectOneStory(page, { repairedAt, repairs: /^Start node-1$/ });
   await expectAccessible(page, 'a recovered incident');
+  lab.catchUp({ warnings: [{ code: 'replica/paused', node: 'node-2', message: 'It is paused.' }] });
+  await expect(incident.getByRole('heading', { level: 2 })).toHaveText('node-2 does not apply writes');
+  lab.catchUp();
   await page.evaluate(() => (location.hash = '#/'));
   await expect(incident).toHaveCount(0);
   await page.goBack();

@@ -89,15 +89,19 @@ export class IncidentState {
     if (view === null || analysis === null) return null;
     const { notes, notice, verdict, acts, events } = analysis;
     const viewWithTimeouts = isLive ? this.#timeouts.complete(view) : view;
-    const isOutdated = liveStory?.phase === 'recovered' && findInterruption(view) !== null;
-    const story = isLive && !isOutdated ? liveStory : null;
-    const faults = story?.faults ?? analysis.faults;
     const trial = acts
       .filter(({ endedAt }) => endedAt === Infinity)
       .map(({ verb }) => verb)
       .find(isTrialKind);
+    const offersRepairs = isLive && trial === undefined && liveStory?.phase !== 'recovering';
+    const offered = offersRepairs ? this.repairTasks.listIncidentRepairs(verdict) : [];
+    // "Recovered" must not hide what is wrong now, even if that begins no story.
+    const hasNews =
+      analysis.faults.length > 0 || findInterruption(view) !== null || (!verdict.healthy && offered.length > 0);
+    const story = isLive && !(liveStory?.phase === 'recovered' && hasNews) ? liveStory : null;
+    const faults = story?.faults ?? analysis.faults;
     const isRepaired = story !== null && story.phase !== 'fault';
-    const repairs = isLive && trial === undefined && !isRepaired ? this.repairTasks.listIncidentRepairs(verdict) : [];
+    const repairs = isRepaired ? [] : offered;
     if (faults.length + notes.length === 0 && notice === null && (verdict.healthy || repairs.length === 0)) return null;
     const writtenDatabase = recipe?.drills?.database;
     const end = story === null ? Infinity : getEnd(story);

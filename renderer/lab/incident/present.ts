@@ -50,7 +50,7 @@ export function describePresent(
       text: catchingUp ?? (story.healthyAt === null ? words.awaitingHealth : words.confirmingHealth),
       risks: [
         // A headline such as "Unknown" says nothing here.
-        ...(verdict.mark === 'todo' ? [] : [{ mark: 'run', text: `${text}.` } as const]),
+        ...(['todo', 'run'].includes(verdict.mark) ? [] : [{ mark: 'run', text: `${text}.` } as const]),
         ...state.risks,
         ...(isIdle ? [{ mark: 'run', text: words.nothingToDo } as const] : []),
       ],
