@@ -9,7 +9,7 @@ test.each([
   ['jsonrpc|WARN|unix#0: send error: Broken pipe', true],
   ['timeval|WARN|Unreasonably long 5012ms poll interval (0ms user, 0ms system)', false],
   ['reconnect|WARN|tcp:172.28.0.11:6642: connection dropped (Connection reset by peer)', false],
-  ['netdev_linux|WARN|error sending Ethernet packet on eth1: Message too long', false],
+  ['netdev_linux|WARN|error sending Ethernet packet on eth1: Message too long', true],
 ])('%s is routine: %s', (text, isRoutine) => {
   const context = { node: 'node-1', previousLine: null, modifiedAt: 0 };
   const [line] = parseLogLines(`2027-01-05T03:50:08.718Z|00071|${text}`, ovsLogFile('/a.log'), context);

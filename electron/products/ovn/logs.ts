@@ -19,6 +19,8 @@ export const ovsFormat: LogFormat = {
     // Harmless complaints at each start and each join.
     'failed to initialize representor VIF plug provider',
     "add_server_reply even though we're already part",
+    // The tunnel probe causes this every second while an MTU is wrong, which has a warning of its own.
+    'error sending Ethernet packet on *: Message too long',
     // A local client, such as the observer, has hung up.
     '|WARN|unix#*: * error: Broken pipe',
     '|WARN|unix#*: * error: Connection reset by peer',
