@@ -1,4 +1,4 @@
-import { noFinishOffered } from '../../../core/recipes/troubles/claims.ts';
+import { canLose, cannotLose, noFinishOffered } from '../../../core/recipes/troubles/claims.ts';
 import type { FaultStep, RecipeTroubles, Trouble, NodeSelector } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
@@ -92,6 +92,24 @@ const recipeSpecificTroubles: readonly Trouble[] = [
     stage: [{ on: 'follower', run: 'ovs-vsctl set open . external_ids:ovn-nb=tcp:$leaderAddress:6641' }],
     says: { about: 'follower', code: 'client/few-addresses', texts: ['ovn-nb'] },
     leavesNoTrace: true,
+  },
+  {
+    name: 'one-relay',
+    title: 'A chassis only knows a relay on another node',
+    stage: [
+      {
+        on: 'other',
+        run: `ovsdb-server --detach --pidfile=/run/relay.pid --unixctl=/run/relay.ctl --remote=ptcp:16642 "relay:OVN_Southbound:$(ovs-vsctl get open . external_ids:ovn-remote | tr -d '"')" &>/dev/null`,
+      },
+      {
+        on: 'follower',
+        // ovn-controller only reads this file when it starts.
+        run: `echo "$otherAddress relay" >>/etc/hosts && systemctl restart ovn-controller
+ovs-vsctl set open . external_ids:ovn-remote=tcp:relay:16642`,
+      },
+    ],
+    says: { about: 'follower', code: 'client/few-addresses', texts: ['through a relay'] },
+    claims: [cannotLose('other'), canLose('leader', 'follower')],
   },
   {
     name: 'hangs-beside-delay',

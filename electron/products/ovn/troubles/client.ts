@@ -38,9 +38,10 @@ export const chassisClient = (runFolder: string, failoverSeconds: number): Clien
   has: buildLocalReadScript(runFolder),
   list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${listWritesArgs}`,
   // `works` checks the rest of a healthy lab: it waits until all chassis are up to date, then pings the other nodes'
-  // workloads from this node's. `node-2`, at x.x.x.12, has the workload `vm2` with the address 10.0.0.2.
+  // workloads from this node's, at its MTU. `node-2`, at x.x.x.12, has the workload `vm2` with the address 10.0.0.2.
   works: `ovn-nbctl --timeout=6 --wait=hv sync
-for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
+size=$(($(cat "/sys/class/net/vm\${node#node-}/mtu") - 28))
+for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -M do -s "$size" -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });
 
 /**

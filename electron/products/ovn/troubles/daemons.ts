@@ -24,6 +24,7 @@ export const daemonTroubles = (runFolder: string, stopCommands: DaemonStopComman
   ...northdTroubles(runFolder, stopCommands),
   ...chassisTroubles(runFolder, stopCommands),
   ...upgradeTroubles(runFolder),
+  ...diagnosedTroubles,
 ];
 
 /** The challenge for a trouble in which every northd is paused, shared by the recipes. */
@@ -198,6 +199,32 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
       'ovs-vsctl remove open . external_ids ovn-encap-type',
       'not set',
     ),
+    chassisTrouble(
+      'settings-lost',
+      'A chassis has lost several settings',
+      'ovs-vsctl remove open . external_ids ovn-remote ovn-encap-ip ovn-encap-type',
+      'Correct them together',
+    ),
+    chassisTrouble(
+      'switch-database-lost',
+      "The file of the switch's database is lost",
+      `. /etc/ovs.env && rm "$OVS_DBDIR/conf.db" && pkill -KILL -F "$OVS_RUNDIR/ovsdb-server.pid"`,
+      'restore-chassis',
+    ),
+    chassisTrouble(
+      'small-underlay-mtu',
+      'The underlay of a node has too small an MTU',
+      'ip link set "$(ovs-vsctl list-ports br-phy | grep -m 1 ^eth)" mtu 1400',
+      'has the MTU 1400',
+      { code: 'tunnel/mtu' },
+    ),
+    chassisTrouble(
+      'large-workload-mtu',
+      'A workload has too large an MTU',
+      'ovs-vsctl set interface "vm${node#node-}" mtu_request=1500',
+      'its workloads have the MTU 1500',
+      { code: 'tunnel/mtu' },
+    ),
     {
       ...bridgeLostTrouble,
       stage: [...bridgeLostTrouble.stage, requireSyncTimeout],
@@ -235,3 +262,27 @@ ovn-nbctl --timeout=30 -- --id=@a create ACL direction=to-lport priority=1000 ma
     },
   ];
 }
+
+/** The troubles that Quorate only knows from what OVN and Open vSwitch report themselves. */
+const diagnosedTroubles: readonly Trouble[] = [
+  {
+    name: 'interface-error',
+    title: 'A port of Open vSwitch has no device',
+    stage: [{ on: 'follower', run: 'ovs-vsctl add-port br-int missing' }],
+    says: { about: 'follower', code: 'product/diagnosis', texts: ['could not open network device missing'] },
+    mend: [{ on: 'follower', run: 'ovs-vsctl del-port missing' }],
+    leavesNoTrace: true,
+  },
+  {
+    name: 'stray-chassis',
+    title: 'The chassis of a removed host is still registered',
+    stage: [
+      {
+        on: 'leader',
+        run: 'ovn-sbctl chassis-add gone geneve 127.0.0.9 -- create Chassis_Private name=gone && ovn-nbctl --wait=sb sync',
+      },
+    ],
+    says: { code: 'product/diagnosis', texts: ['belongs to no node: gone'] },
+    leavesNoTrace: true,
+  },
+];
