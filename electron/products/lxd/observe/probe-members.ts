@@ -47,7 +47,11 @@ export function createMemberProbe(
       return getClientUrl(daemon.clientAddress, daemon.toIpAddress(clusterAddress));
     },
     attempt: (attempt) => tryLxdWrite(attempt, sources),
-    explainFailure: ({ node, quote, error }) => explainError(quote, listKnownFailureCauses(node), error.reason),
+    explainFailure: ({ node, quote, error }) => ({
+      ...explainError(quote, listKnownFailureCauses(node), error.reason),
+      // The transactions that have waited for a vanished leader end like this.
+      ...(/begin transaction.*receive: header: EOF/.test(quote.text) && { followsFrom: { code: 'node/away' } }),
+    }),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const addPeerResults = probePeers(lab, {

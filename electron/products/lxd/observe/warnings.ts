@@ -113,16 +113,16 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
 function adviseOnUnresponsiveApi(
   { lab, database, evidence, apiError }: LxdWarningFacts,
   leader: string,
-): Advice & Pick<Warning, 'waitsFor'> {
+): Advice & Pick<Warning, 'waitsFor' | 'followsFrom'> {
   const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
   const vanishedNodes = database.replicas
-    .filter(
-      ({ answers, cut, cutFrom, kind }) =>
-        kind !== 'none' && (!answers || cut === true || cutFrom?.includes(leader) === true),
-    )
+    .filter(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true))
     .map(({ node }) => node);
-  if (vanishedNodes.length === 0)
-    return explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));
+  if (vanishedNodes.length === 0) {
+    const advice = explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));
+    // A leader also vanishes behind cut links, although it still responds to Quorate.
+    return advice.isCauseUnknown === true ? { ...advice, followsFrom: { code: 'link/cut' } } : advice;
+  }
   return {
     fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
     waitsFor: vanishedNodes,
