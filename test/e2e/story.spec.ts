@@ -95,7 +95,11 @@ async function playStory(
   expect(causesSplit || !needsConfirmation).toBe(true);
   const repairedAt = Date.now();
   await button.click();
-  if (needsConfirmation) await new LabPage(page).agree(page.getByRole('dialog'));
+  if (needsConfirmation)
+    await page
+      .getByRole('dialog')
+      .getByRole('button', { name: /anyway/ })
+      .click();
   await expect.soft(incident.getByRole('status')).toContainText('Recovered', slow);
   await expect.soft(title).toHaveText(/(lost|at risk)$/);
   // An alarm can also follow a recovery that was announced too early.
@@ -103,6 +107,7 @@ async function playStory(
   await expectOneStory(page, { repairedAt, repairs: repair, faultCount, causesSplit });
   const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
   if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
+  await incident.getByRole('button', { name: 'Dismiss' }).click();
 }
 
 for (const recipe of sampleChoices('story', [...withElections, ...withManager, ...withoutFailover]))

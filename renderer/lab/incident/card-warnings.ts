@@ -70,13 +70,18 @@ export function placeWarnings({
     .map((warning) => ({ ...warning, message: '', fix: '' }));
   // The timeline also has each fencing.
   const absences = explainedWarnings.filter((one) => explainsAbsence(one) && one.code !== 'node/fenced');
+  // A database that waits for a lost node can be why an outage outlasts the failover.
+  const waits = explainedWarnings.filter(
+    ({ code, waitsFor, recoversFrom }) =>
+      code.startsWith('database/') && waitsFor !== undefined && recoversFrom === undefined,
+  );
   return {
     rows: rows.map((row) => {
       if (row.warnings === undefined) return row;
       const warnings = row.warnings.flatMap(trim);
       return { ...row, warnings, text: warnings.length === 0 ? row.text : '' };
     }),
-    reasons: [...causes.flatMap(({ warnings }) => warnings), ...absences].flatMap(trim),
+    reasons: [...causes.flatMap(({ warnings }) => warnings), ...absences, ...waits].flatMap(trim),
     effects: [...explainedWarnings, ...linkQuotes].flatMap(trim),
     notes: notes.flatMap(trim),
     quotes,

@@ -77,6 +77,7 @@ function describeWrites(view: LabView, { verdict, title }: CardState, writing: W
   if (effect === 'split') return describeSplitEffect(view) ?? headline;
   const isPossible = effect === 'possible' && ['ok', 'warn'].includes(verdict.mark);
   if (!isPossible && effect !== 'some') return headline;
+  if (isPossible && writing?.lastPause?.to === null) return words.clientStillFails;
   const cutOffNodes = listNodesCutFromLeader(view);
   if (cutOffNodes.length > 0) return words.cannotWriteFrom(formatNodeList(cutOffNodes));
   const refusing = view.nodes
@@ -86,6 +87,5 @@ function describeWrites(view: LabView, { verdict, title }: CardState, writing: W
       view.warnings.some((one) => one.node === name && isClientWarning(one) && one.recoversFrom === undefined),
     );
   if (refusing.length > 0) return words.cannotWriteThrough(formatNodeList(refusing));
-  if (!isPossible) return headline;
-  return writing?.lastPause?.to === null ? words.clientStillFails : words.acceptsWrites;
+  return isPossible ? words.acceptsWrites : headline;
 }
