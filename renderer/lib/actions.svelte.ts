@@ -20,6 +20,8 @@ export interface PaletteAction {
   readonly isReference?: true;
   /** Set if the entry only opens something to read. Other entries that match the same search rank higher. */
   readonly isReadOnly?: true;
+  /** Set for an action of the lab's recipe. It loses a tie with an entry that every lab has. */
+  readonly isOfRecipe?: true;
   /** The keyboard shortcut, e.g. `B`. */
   readonly keyboardShortcuts?: string;
   /** Why the action is not possible now. The entry is still shown, but cannot be run. */

@@ -58,7 +58,12 @@ export function searchPaletteActions(
   const ranked = actions
     .filter(({ isReference }) => isReference !== true || includesReferences)
     .flatMap((action) => scoreEntry(action, queryWords, openLab) ?? [])
-    .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
+    .toSorted(
+      (a, b) =>
+        Number(isDemoted(a.action)) - Number(isDemoted(b.action)) ||
+        b.score - a.score ||
+        Number(a.action.isOfRecipe ?? false) - Number(b.action.isOfRecipe ?? false),
+    );
   const commands = ranked.filter(({ action }) => action.isReference !== true);
   const references = ranked.filter(({ action }) => action.isReference === true).slice(0, referenceLimits.maxEntries);
   const referencePosition = commands.findLastIndex(({ isAbbreviation }) => !isAbbreviation) + 1;

@@ -166,6 +166,7 @@ export class ActionTasks {
           ? words.paletteTitle(action.title, view.name)
           : words.withEllipsis(formatActionTitleWithNode(action, node)),
       group: node ?? action.group,
+      isOfRecipe: true,
       // Also match the programs that the help text names, e.g. `pg_rewind`.
       keywords: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
       ...unavailableField,
