@@ -98,3 +98,17 @@ it('gives both reasons if commits need the standbys, and the primary is promoted
     detail: 'Commits wait for 2 backups · node-1 is active · promotion by hand',
   });
 });
+
+it('names a node that is down only once beside a partial failure', () => {
+  const voters = cluster(['up', 'up', 'up', 'up', 'up']);
+  const database = withReplicaOverrides(
+    { ...voters, traits: { ...voters.traits, forwardsWrites: true } },
+    { 'node-2': { refusesClients: 'no response' }, 'node-4': stopped, 'node-5': stopped },
+  );
+  const lab = buildVerdictInput([database], ['node-4', 'node-5']);
+  const nodes = [...lab.nodes, { name: 'node-6', state: 'running' } as const];
+  const warnings = [{ code: 'node/away', message: 'node-4 and node-5 are not running.' } as const];
+  expect(computeVerdict({ ...lab, nodes, warnings }, 0).detail).toBe(
+    'node-4 and node-5 are not running · Writes fail through node-2',
+  );
+});

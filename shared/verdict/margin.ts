@@ -113,7 +113,9 @@ const buildHeadlineFields = (clause: string) => ({
   clause,
 });
 
-const joinNotes = (notes: readonly string[]) => [...new Set(notes)].filter((note) => note !== '').join(' · ');
+/** Joins the distinct notes. One of them may consist of several already. */
+const joinNotes = (notes: readonly string[]) =>
+  [...new Set(notes.flatMap((note) => note.split(' · ')))].filter((note) => note !== '').join(' · ');
 
 const maxNamesInFull = 3;
 

@@ -1,3 +1,5 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { parseRaftHost } from '../../../engines/nodes/addresses.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';
@@ -46,6 +48,17 @@ export const buildMissingAddressAdvice = (lab: string, node: string, wasCreatedW
 export const buildPacketLossAdvice = (node: string): Advice => ({
   fix: `Packets to ${node} are lost or late. Check routes, firewall rules and delays on the path.`,
 });
+
+/** Lists the members for which the others may wait until a connection times out. */
+export const listVanishedMembers = ({ replicas }: DatabaseView): readonly string[] =>
+  replicas.filter(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true)).map(({ node }) => node);
+
+/** Returns the advice for a daemon whose transactions hang or fail while members have vanished. Null if none has. */
+export function adviseWaitingForVanished(database: DatabaseView): (Advice & Pick<Warning, 'waitsFor'>) | null {
+  const waitsFor = listVanishedMembers(database);
+  const fix = 'Wait: after the machine of a leader has vanished, this can take a minute.';
+  return waitsFor.length === 0 ? null : { fix, waitsFor };
+}
 
 /**
  * Lists the known causes of errors of LXD 5.0 and Incus 6.0, each with the advice for a problem on `node`. An error is

@@ -22,6 +22,12 @@ const testWriteRequest = { method: 'DELETE', path: '/1.0/warnings/00000000-0000-
  */
 const maxRoundTrips = 10;
 
+const noResponseText = 'The request got no response';
+
+/** Whether a test write has reached its member, and failed because that member could not use the database. */
+export const isTransactionFailure = (text: string): boolean =>
+  text === noResponseText || text.includes('Failed to begin transaction');
+
 /**
  * Tries a write over HTTPS as a remote `lxc` does. The client runs on a member's node, so it authenticates with that
  * member's server certificate, which the cluster trusts.
@@ -71,7 +77,7 @@ async function sendFromNode(
     // "Not found" is the expected result of the test write.
     if (error.detail === '404') return;
     // Use a fixed text. The original names the timeout, which varies, so each failure would be reported as a change.
-    if (error.reason === 'no-response') throw new LabError('source/silent', 'The request got no response');
+    if (error.reason === 'no-response') throw new LabError('source/silent', noResponseText);
     throw error;
   } finally {
     socket.destroy();

@@ -87,6 +87,11 @@ test('reports a leader that stays Offline, and any unusual status', () => {
   ]);
 });
 
+test('attributes stalled heartbeats to a member that is down', () => {
+  const situation = { statuses: ['Offline'], conditions: ['up', 'up', 'gone'], ageMs: 40_000 } as const;
+  expect(diagnose(situation)).toMatchObject([{ node: 'node-1', waitsFor: ['node-3'] }]);
+});
+
 test('reports objects in a state of error, unless their member is Offline', () => {
   const entities = [
     { kind: 'instance', name: 'c1', state: 'Error', on: [{ node: 'node-2', state: null }] },

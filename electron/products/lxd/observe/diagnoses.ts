@@ -5,6 +5,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
+import { listVanishedMembers } from './causes.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { findLoggedError } from './evidence.ts';
 import type { ListedWarning } from './listed-warnings.ts';
@@ -61,7 +62,8 @@ function listStalledHeartbeats(
   const offlineMembers = members.filter(({ status }) => status === 'Offline');
   const leaderMember = offlineMembers.find(({ node }) => node === leader);
   if (leaderMember === undefined || !hasPersisted(`${leader} is Offline`, 2000 * offlineThresholdSeconds)) return [];
-  const nodes = offlineMembers.map(({ node }) => node);
+  const nodes = offlineMembers.map(({ node }) => node).toSorted();
+  const waitsFor = listVanishedMembers(database);
   return [
     {
       code: 'product/diagnosis',
@@ -73,6 +75,7 @@ function listStalledHeartbeats(
       },
       node: leaderMember.node,
       subjects: nodes,
+      ...(waitsFor.length > 0 && { waitsFor }),
     },
   ];
 }

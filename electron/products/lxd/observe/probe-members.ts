@@ -6,8 +6,8 @@ import type { NodeSources } from '../../../core/observers/node-sources.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { probePeers } from '../../../core/observers/peer-probe.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
-import { listLxdKnownCauses } from './causes.ts';
-import { getClientUrl, tryToReachDaemon, tryLxdWrite } from './client-request.ts';
+import { adviseWaitingForVanished, listLxdKnownCauses } from './causes.ts';
+import { getClientUrl, isTransactionFailure, tryToReachDaemon, tryLxdWrite } from './client-request.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import { listNodesWithAcceptedCertificates, type ClusterEvidence } from './evidence.ts';
 import type { LxdSources } from './sources.ts';
@@ -33,9 +33,10 @@ export function createMemberProbe(
   sources: LxdSources,
   daemons: NodeSources<DaemonSource>,
 ): MemberProbe {
-  // The returned function updates these two with each observation, and the probes read them in the background.
+  // The returned function updates these with each observation, and the probes read them in the background.
   let nodesWithAcceptedCertificates: readonly string[] = [];
   let listKnownFailureCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
+  let waitAdvice: ReturnType<typeof adviseWaitingForVanished> = null;
   const isApiResponding = (node: string) => daemons.get(node)?.isServing === true;
   const addClientResults = probeClients(lab, {
     getAddress: (replica) => {
@@ -47,11 +48,9 @@ export function createMemberProbe(
       return getClientUrl(daemon.clientAddress, daemon.toIpAddress(clusterAddress));
     },
     attempt: (attempt) => tryLxdWrite(attempt, sources),
-    explainFailure: ({ node, quote, error }) => ({
-      ...explainError(quote, listKnownFailureCauses(node), error.reason),
-      // The transactions that have waited for a vanished leader end like this.
-      ...(/begin transaction.*receive: header: EOF/.test(quote.text) && { followsFrom: { code: 'node/away' } }),
-    }),
+    explainFailure: ({ node, quote, error }) =>
+      (isTransactionFailure(quote.text) ? waitAdvice : null) ??
+      explainError(quote, listKnownFailureCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const addPeerResults = probePeers(lab, {
@@ -78,6 +77,7 @@ export function createMemberProbe(
   return (database, evidence, leader) => {
     nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
     listKnownFailureCauses = (node) => listLxdKnownCauses({ labName: lab.request.name, evidence, leader }, node);
+    waitAdvice = adviseWaitingForVanished(database);
     const withClientResults = addClientResults(database);
     // The peer probe takes and returns a list of databases, which here has only one entry.
     const { databases, warnings } = addPeerResults({

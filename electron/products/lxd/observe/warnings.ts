@@ -15,7 +15,7 @@ import {
   describeMissingVoterRepairs,
 } from '../../../core/observers/quorum-warnings.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
-import { listLxdKnownCauses } from './causes.ts';
+import { adviseWaitingForVanished, listLxdKnownCauses } from './causes.ts';
 import { findLoggedError, type ClusterEvidence } from './evidence.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { listLxdDiagnoses, type ProductReports } from './diagnoses.ts';
@@ -86,7 +86,7 @@ export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
 
 /**
  * Warns if no API responds although there is a leader. dqlite elects a new leader within seconds, but LXD may keep its
- * connection to one that has vanished (30 to 40 s were measured).
+ * connection to one that has vanished (30 to 60 s were measured).
  */
 function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database, members, sources, upgrade } = facts;
@@ -115,19 +115,10 @@ function adviseOnUnresponsiveApi(
   leader: string,
 ): Advice & Pick<Warning, 'waitsFor' | 'followsFrom'> {
   const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
-  const vanishedNodes = database.replicas
-    .filter(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true))
-    .map(({ node }) => node);
-  if (vanishedNodes.length === 0) {
-    const advice = explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));
-    // A leader also vanishes behind cut links, although it still responds to Quorate.
-    return advice.isCauseUnknown === true ? { ...advice, followsFrom: { code: 'link/cut' } } : advice;
-  }
-  return {
-    fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
-    waitsFor: vanishedNodes,
-    ...(quote === null ? {} : { quote }),
-  };
+  const waitAdvice = adviseWaitingForVanished(database);
+  if (waitAdvice === null)
+    return explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));
+  return { ...waitAdvice, ...(quote === null ? {} : { quote }) };
 }
 
 /**
