@@ -132,7 +132,7 @@ test('reads the roles of a node from a file if its daemon is stopped', async () 
     fresh.close();
     return replica('node-2', seen).servers.length > 0 ? seen : null;
   });
-  expect(replica('node-2', first)).toMatchObject({ kind: 'unknown', answers: false, observedAt: null });
+  expect(replica('node-2', first)).toMatchObject({ kind: 'stopped', answers: false, observedAt: null });
   expect(replica('node-2', first).servers).toHaveLength(3);
   expect(['voter', 'spare', 'stand-by']).toContain(replica('node-2', first).role);
   await inNode('node-2', 'sv', 'up', service);

@@ -152,7 +152,7 @@ function observation(dialect: LxdDialect): void {
     console.log(`leader killed, listed by LXD after ${listed - killed} ms, shown ${saw.at - listed} ms later`);
     expect(saw.at - listed).toBeLessThan(1000);
     expect(others).toContain(saw.leader);
-    expect(replica(leader)).toMatchObject({ kind: 'unknown', answers: false, leads: null, role: 'voter' });
+    expect(replica(leader)).toMatchObject({ kind: 'stopped', answers: false, leads: null, role: 'voter' });
     expect(node(leader)).toMatchObject({ state: 'running', services: [], answers: { answers: false } });
     expect(node(leader).answers.observedAt).toBeGreaterThan(killed - 3000);
     expect(node(leader).answers.observedAt).toBeLessThan(Date.now());
