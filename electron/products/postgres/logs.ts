@@ -32,7 +32,7 @@ export const postgresServerLog: LogFile = {
       'LOG:  recovery restart point at',
       'LOG:  automatic vacuum of',
       'LOG:  automatic analyze of',
-      // The observer's session, which connects as postgres to the database postgres, and retries several times a second.
+      // The observer connects as postgres to the database postgres, and retries several times a second.
       'postgres@postgres FATAL:  the database system is',
       'postgres@postgres FATAL:  terminating connection due to administrator command',
       // A probe that times out or is cancelled hangs up.

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { AgentFacts } from './inventory.ts';
-import { buildMirrorEntities } from './mirrors.ts';
+import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
 
-const host = (node: string, role: string, answers: boolean): AgentFacts => ({
+const host = (node: string, role: string, answers: boolean, disk = 'UpToDate'): AgentFacts => ({
   node,
   answers,
   lastAnswerAt: 1,
@@ -12,7 +12,7 @@ const host = (node: string, role: string, answers: boolean): AgentFacts => ({
     database: null,
     error: null,
     inventory: null,
-    mirrors: [{ name: 'data', minor: 10, connection: 'Connected', role, disk: 'UpToDate' }],
+    mirrors: [{ name: 'data', minor: 10, connection: 'Connected', role, disk }],
   },
 });
 
@@ -23,4 +23,16 @@ it('shows a mirror as connected only while both hosts say so', () => {
     { state: 'Connected', on: [{ state: 'Primary, UpToDate' }, { state: 'Secondary, UpToDate' }] },
   ]);
   expect(seen(false)).toMatchObject([{ state: null, on: [{ state: 'Primary, UpToDate' }, { state: null }] }]);
+});
+
+it('warns of a connected mirror that has lost a disk', () => {
+  expect(
+    buildMirrorWarnings([host('node-1', 'Primary', true), host('node-2', 'Secondary', true, 'Diskless')]),
+  ).toMatchObject([
+    {
+      code: 'product/diagnosis',
+      node: 'node-2',
+      message: 'DRBD on node-2 reports: the disk of the mirror data is Diskless.',
+    },
+  ]);
 });

@@ -42,17 +42,30 @@ export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly Ent
   });
 }
 
-/** Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. */
+/** Warns of DRBD mirrors whose writes are not replicated, because they have lost their peer or a disk. */
 export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
   const sides = listSides(agents);
-  return sides
+  // DRBD 8.4 detaches a disk after an I/O error, and stays connected.
+  const diskWarnings = sides
+    .filter(
+      ({ answers, connection, disk }) =>
+        answers && connection === 'Connected' && (disk === 'Diskless' || disk === 'Failed'),
+    )
+    .map(({ name, node, disk }): Warning => ({
+      code: 'product/diagnosis',
+      message: `DRBD on ${node} reports: the disk of the mirror ${name} is ${disk}.`,
+      fix: `Only the other host stores its writes. Once the disk works, on ${node}: \`drbdadm attach ${name}\``,
+      node,
+      subjects: [name],
+    }));
+  const connectionWarnings = sides
     .filter(({ answers, connection, disk }) => {
       const hasCompleteData = disk !== 'Inconsistent';
       const isWaitingForPeer = connection === 'WFConnection';
       const hasStoppedTrying = connection === 'StandAlone';
       return answers && hasCompleteData && (isWaitingForPeer || hasStoppedTrying);
     })
-    .map(({ name, node, connection }) => ({
+    .map(({ name, node, connection }): Warning => ({
       code: 'mirror/alone',
       message: `The mirror ${name} on ${node} is not connected to its other host (${connection}), so writes are not copied.`,
       fix:
@@ -60,4 +73,5 @@ export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly War
       node,
       subjects: [name, ...sides.filter((side) => side.name === name && side.node !== node).map((side) => side.node)],
     }));
+  return [...connectionWarnings, ...diskWarnings];
 }

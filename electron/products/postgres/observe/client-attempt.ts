@@ -12,8 +12,14 @@ import { getServerPort } from '../server-location.ts';
 const buildFirstTableSubquery = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;
 
+/**
+ * Sent to each server and returned by it. It fills more than one packet in each direction, so that a path fails that
+ * only loses large ones.
+ */
+const padding = ' '.repeat(3000);
+
 /** The query for what this session may write. User objects have OIDs from 16384 (`FirstNormalObjectId`). */
-const rightsQuery = `SELECT current_setting('transaction_read_only')::bool AS "isReadOnly",
+const rightsQuery = `SELECT $1::text, current_setting('transaction_read_only')::bool AS "isReadOnly",
   coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AS "mayCreate",
   ${buildFirstTableSubquery("has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(oid, 'INSERT')")} AS writable,
   ${buildFirstTableSubquery('relowner = quote_ident(current_user)::regrole')} AS own,
@@ -131,15 +137,14 @@ async function runSession(
   };
   const client = new PostgresClient(stream, login, () => undefined);
   // The first query includes the five round trips of the login.
-  const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
+  const query = (statement: string, ...values: readonly string[]) => client.query(statement, values, timeoutMs * 5);
   try {
     // Only a server that should accept writes, i.e. a primary, gets a test write.
     if (acceptsWrites) {
-      const { rows } = await query(rightsQuery);
+      const { rows } = await query(rightsQuery, padding);
       for (const statement of buildProbeStatements(v.parse(rightsSchema, rows[0]))) await query(statement);
     } else {
-      // An empty query only completes the login.
-      await query('');
+      await query('SELECT $1::text', padding);
     }
   } catch (error) {
     throw error instanceof LabError ? stripSocketPath(error) : error;

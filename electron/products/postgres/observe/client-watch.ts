@@ -41,7 +41,9 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
   // replica has, even if its server is stopped.
   const canRunOn = (node: string) =>
     clients.canRunOn?.(node) ??
-    servers.some((one) => one.node.name === node && (one.answers || one.absenceReason === 'stopped'));
+    servers.some(
+      (one) => one.node.name === node && (one.answers || one.absenceReason === 'stopped' || one.isLockedOut === true),
+    );
   // Whether no other running and connected node could run the probe of this server.
   const isProbedFromOwnNode = (server: string) =>
     !servers.some(
@@ -79,12 +81,14 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     // Probing starts once the clients' database exists, because earlier probes would put errors in the log of every new
     // lab. A database that stays missing must be reported too, so probing also starts once it is overdue: another node
     // is ready to run clients or, in a lab with one server, `databaseCreationMs` have passed.
-    const databases = findReport(primary)?.databases;
+    // While the primary does not report, its standbys know the databases too.
+    const databases = (findReport(primary) ?? servers.find(({ answers }) => answers)?.report)?.databases;
     const hasClientDatabase = () => databases?.some(({ name }) => name === clients.name) === true;
     const canOtherNodeRunClients = () => servers.some(({ node }) => node.name !== primary && canRunOn(node.name));
     const isSingleServerOverdue = () => servers.length === 1 && hasPersisted('no database', databaseCreationMs);
     isReadyToProbe ||=
-      databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue());
+      servers.some(({ isLockedOut }) => isLockedOut) ||
+      (databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue()));
     return deduplicateRefusals(addProbeResults(database), primary);
   };
 }

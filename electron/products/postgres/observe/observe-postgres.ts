@@ -151,6 +151,7 @@ function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly P
       lowDisk: source?.lowDisk ?? null,
       sessionRefusal: source?.refusal ?? null,
       report: source?.report ?? null,
+      diagnoses: source?.diagnoses ?? [],
       lastAnswerAt: source?.lastAnswerAt ?? null,
     };
   });

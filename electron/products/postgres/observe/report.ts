@@ -47,6 +47,7 @@ export const reportQuery = `SELECT json_build_object(
     (SELECT sender_host FROM pg_stat_wal_receiver WHERE current_setting('primary_conninfo') ~ ','), ${conninfoValue('host')},
     substring(current_setting('primary_conninfo') from '^postgres(?:ql)?://(?:[^@/]*@)?([^:/?,]+)')) END,
   'primaryPort', CASE WHEN pg_is_in_recovery() THEN substring(${conninfoValue('port')} from '^\\d{1,5}$')::int END,
+  'slot', CASE WHEN pg_is_in_recovery() THEN nullif(current_setting('primary_slot_name'), '') END,
   'isRestoring', CASE WHEN pg_is_in_recovery() THEN ${hasFile('recovery.signal')} AND NOT ${hasFile('standby.signal')} ELSE false END,
   'recoveryTarget', CASE WHEN pg_is_in_recovery() THEN coalesce(${recoveryTargets}) END,
   'dataFolder', current_setting('data_directory'),
@@ -124,6 +125,8 @@ const reportSchema = v.object({
   primary: v.nullable(v.string()),
   /** The port in `primary_conninfo`, or null if it names none. */
   primaryPort: v.nullable(v.number()),
+  /** The replication slot that a standby uses on its source. */
+  slot: v.nullish(v.string()),
   /** Whether the server recovers from an archive, and becomes a primary when that ends (`recovery.signal`). */
   isRestoring: v.boolean(),
   /** The setting at which the recovery ends, e.g. `recovery_target_name = 'good'`. */

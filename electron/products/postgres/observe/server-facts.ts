@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import type { DataTool } from './data-tool.ts';
+import type { ServerDiagnosis } from './diagnoses.ts';
 import type { ServerReport } from './report.ts';
 import type { LowDisk, StartMode } from './server-files.ts';
 import type { ServerAbsence } from './server-source.ts';
@@ -30,6 +31,7 @@ export interface PostgresServerFacts {
   /** The error with which a running server refuses sessions. */
   readonly sessionRefusal: string | null;
   readonly report: ServerReport | null;
+  readonly diagnoses?: readonly ServerDiagnosis[];
   readonly lastAnswerAt: Millis | null;
   /** Why the server is stopped. */
   readonly stopReason?: ServerStop | null;

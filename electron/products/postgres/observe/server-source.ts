@@ -1,5 +1,7 @@
+import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import { PolledSource } from '../../../core/observers/polled-source.ts';
+import { diagnosesIntervalMs, diagnosesQuery, diagnosesSchema, type ServerDiagnosis } from './diagnoses.ts';
 import { PostgresClient } from './postgres-client.ts';
 import { parseServerReport, reportQuery, type ServerReport } from './report.ts';
 import {
@@ -55,6 +57,8 @@ export type ServerAbsence = 'none' | 'stopped' | 'unknown';
 export class PostgresServerSource extends PolledSource {
   #client: PostgresClient | null = null;
   #report: ServerReport | null = null;
+  #diagnoses: readonly ServerDiagnosis[] = [];
+  #diagnosedAt = Number.NEGATIVE_INFINITY;
   #absence: ServerAbsence = 'unknown';
   #startMode: StartMode | null = null;
   #isStarting = false;
@@ -84,6 +88,11 @@ export class PostgresServerSource extends PolledSource {
    */
   get report(): ServerReport | null {
     return this.#report;
+  }
+
+  /** What the server's views rate as abnormal. It is current only while the server responds. */
+  get diagnoses(): readonly ServerDiagnosis[] {
+    return this.#diagnoses;
   }
 
   get absenceReason(): ServerAbsence {
@@ -167,6 +176,7 @@ export class PostgresServerSource extends PolledSource {
         this.location,
         this.#refusal,
         this.#report,
+        this.#diagnoses,
         this.#lowDisk,
       )
     )
@@ -194,6 +204,7 @@ export class PostgresServerSource extends PolledSource {
         queryTimeoutMs * sockets.timeoutFactor,
       );
       this.#report = parseServerReport(rows[0]?.['report'], node);
+      await this.#queryDiagnoses(this.#client);
       this.#absence = 'unknown';
       this.#refusal = null;
       this.#startMode = null;
@@ -211,6 +222,22 @@ export class PostgresServerSource extends PolledSource {
       await this.#inspectSilentServer(error);
       if (this.#locator.socket !== triedSocket) return this.#queryServer();
       this.recordNoResponse();
+    }
+  }
+
+  /** @throws LabError 'source/silent' */
+  async #queryDiagnoses(client: PostgresClient): Promise<void> {
+    const { now, sockets } = this.options;
+    if (now() - this.#diagnosedAt < diagnosesIntervalMs) return;
+    this.#diagnosedAt = now();
+    try {
+      const statement = { name: 'diagnoses', text: diagnosesQuery };
+      const { rows } = await client.query(statement, [], queryTimeoutMs * sockets.timeoutFactor);
+      this.#diagnoses = v.parse(diagnosesSchema, rows);
+    } catch (error) {
+      if (!(error instanceof LabError) || error.code !== 'source/unreadable') throw error;
+      // A view fails if the server cannot open its configuration file, which is a diagnosis too.
+      this.#diagnoses = [{ source: 'error', text: error.message, informational: false, slot: null }];
     }
   }
 
@@ -273,5 +300,6 @@ export class PostgresServerSource extends PolledSource {
   #closeSession(): void {
     this.#client?.close();
     this.#client = null;
+    this.#diagnosedAt = Number.NEGATIVE_INFINITY;
   }
 }

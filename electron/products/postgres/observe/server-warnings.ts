@@ -1,4 +1,5 @@
 import type { Warning } from '../../../../shared/model/warning.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
@@ -36,7 +37,7 @@ export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: H
       warnOfForeignData(server, facts),
       warnOfStoppedServer(server, facts, hasPersisted),
       warnOfLostData(server, facts, hasPersisted),
-      warnOfRefusedSessions(server, hasPersisted),
+      warnOfRefusedSessions(server, facts, hasPersisted),
       warnOfLowDisk(server),
       warnOfReadOnlyStandby(server, facts),
       warnOfWaitingCommits(server, facts, hasPersisted),
@@ -105,14 +106,22 @@ function warnOfLostData(
   };
 }
 
-function warnOfRefusedSessions(server: PostgresServerFacts, hasPersisted: HasPersisted): Warning | null {
+function warnOfRefusedSessions(
+  server: PostgresServerFacts,
+  { database }: PostgresWarningFacts,
+  hasPersisted: HasPersisted,
+): Warning | null {
   const { sessionRefusal, isLockedOut } = server;
   const { name } = server.node;
   if (sessionRefusal === null || findServerWork(server) !== null) return null;
+  const streamingNodes = database.replicas
+    .filter(({ answers, sync }) => answers && sync?.node === name && sync.connected === true)
+    .map(({ node }) => node);
+  const streamNote = streamingNodes.length === 0 ? '' : ` It still sends its WAL to ${formatList(streamingNodes)}.`;
   if (isLockedOut === true)
     return {
       code: 'status/locked-out',
-      message: `The server on ${name} runs, but does not let Quorate in, so its state is not known.`,
+      message: `The server on ${name} runs, but does not let Quorate in, so its state is not known.${streamNote}`,
       quote: { node: name, text: sessionRefusal },
       fix: `Quorate logs in as postgres on the unix socket. That takes a rule in pg_hba.conf with the method peer, or the password in ${clientPasswordFile}, and on a standby hot_standby = on.`,
     };

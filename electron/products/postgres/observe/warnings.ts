@@ -15,6 +15,7 @@ import type { PostgresWarningFacts } from './server-facts.ts';
 import { buildServerWarnings } from './server-warnings.ts';
 import { adviseOnStandby } from './standby-causes.ts';
 import { formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
+import { buildDiagnosisWarnings } from './diagnosis-warnings.ts';
 import { listForeignServers } from './foreign-data.ts';
 import { findServerWork } from './server-work.ts';
 import { adviseAgainstFailover } from './work-warnings.ts';
@@ -27,10 +28,14 @@ const debounceMs = { role: 500, connection: 6000 };
 
 /**
  * Returns all warnings about a PostgreSQL database: a split brain, a missing or hanging primary, standbys that do not
- * replicate, and problems of individual servers.
+ * replicate, problems of individual servers, and the servers' own diagnoses.
  */
 export function buildPostgresWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
-  return [...buildRoleWarnings(facts, hasPersisted), ...buildServerWarnings(facts, hasPersisted)];
+  return [
+    ...buildRoleWarnings(facts, hasPersisted),
+    ...buildServerWarnings(facts, hasPersisted),
+    ...buildDiagnosisWarnings(facts, hasPersisted),
+  ];
 }
 
 /**

@@ -285,6 +285,29 @@ const standbyTroubles: readonly Trouble[] = [
   },
 ];
 
+/** Troubles that leave clients and standbys working for now, and that only PostgreSQL's own views show. */
+const diagnosedTroubles: readonly Trouble[] = [
+  {
+    name: 'archiving-fails',
+    title: 'The command that archives the WAL fails',
+    stage: [
+      { on: 'leader', run: alterSystemScript("archive_command = 'cp %p /missing/%f'") },
+      { on: 'leader', run: `${alterSystemScript('archive_mode = on')} && ${restartServerScript}` },
+      { on: 'leader', run: sqlScript('SELECT txid_current()', 'SELECT pg_switch_wal()') },
+    ],
+    says: { about: 'leader', code: 'product/diagnosis', texts: ['pg_stat_archiver'] },
+    mend: [{ on: 'leader', run: alterSystemScript("archive_command = '/bin/true'") }],
+  },
+  {
+    name: 'rule-typo',
+    title: 'A new rule in pg_hba.conf has a typo, and was never loaded',
+    stage: [{ on: 'follower', run: `echo 'host all all samenet scram' >>${postgresConfigFolder}/pg_hba.conf` }],
+    says: { about: 'follower', code: 'product/diagnosis', texts: ['invalid authentication method "scram"'] },
+    mend: [{ on: 'follower', run: `sed -i '$d' ${postgresConfigFolder}/pg_hba.conf` }],
+    leavesNoTrace: true,
+  },
+];
+
 const buildLoginScript = (clientRole: string) =>
   `export PGHOST=\${addresses// /,} PGUSER=${clientRole} PGDATABASE=${clientRole} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`;
 
@@ -304,6 +327,7 @@ export const buildPostgresTroubles = (clientRole: string): RecipeTroubles => ({
       `${alterSystemScript("listen_addresses = 'localhost'")} && ${restartServerScript}`,
       { code: 'client/unreachable', texts: ['listen_addresses'] },
     ),
+    ...diagnosedTroubles,
     ...standbyTroubles,
     ...postgresMarginTroubles,
     ...postgresLinkTroubles,
