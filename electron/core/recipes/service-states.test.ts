@@ -7,9 +7,9 @@ down: /etc/service/b: 1s, normally up, want up
 down: c: 40s, normally up; run: log: (pid 4) 41s, want up
 fail: /etc/service/d: runsv not running`;
   expect(Object.fromEntries(parseServiceStates(printed))).toEqual({
-    a: { pid: 12, secondsInState: 3, isWantedUp: true },
-    b: { pid: null, secondsInState: 1, isWantedUp: true },
-    c: { pid: null, secondsInState: 40, isWantedUp: false },
+    a: { pid: 12, secondsInState: 3, isWantedUp: true, isEnabled: false },
+    b: { pid: null, secondsInState: 1, isWantedUp: true, isEnabled: true },
+    c: { pid: null, secondsInState: 40, isWantedUp: false, isEnabled: true },
   });
 });
 

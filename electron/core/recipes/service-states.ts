@@ -8,6 +8,8 @@ export interface ServiceState {
   readonly secondsInState: number;
   /** True if the supervisor restarts the service when it exits. */
   readonly isWantedUp: boolean;
+  /** True if the service starts with its node. */
+  readonly isEnabled: boolean;
 }
 
 /**
@@ -20,7 +22,9 @@ export function parseServiceStates(output: string): ReadonlyMap<string, ServiceS
   return new Map(
     [...lines].map(([, state, name = '', pid, seconds, flags = '']) => {
       const isWantedUp = state === 'down' ? flags.includes('want up') : !flags.includes('want down');
-      return [name, { pid: state === 'run' ? Number(pid) : null, secondsInState: Number(seconds), isWantedUp }];
+      const isEnabled = state === 'down' ? flags.includes('normally up') : !flags.includes('normally down');
+      const secondsInState = Number(seconds);
+      return [name, { pid: state === 'run' ? Number(pid) : null, secondsInState, isWantedUp, isEnabled }];
     }),
   );
 }

@@ -33,7 +33,7 @@ export const canaryShape = section('the canary', {
   probe: optional(
     scriptShape,
     null,
-    'Succeeds if the server at the address `$server` would accept a write from this node. It must commit nothing.',
+    'Succeeds if the server at the address `$server` would accept a write from this node. It must commit nothing. Send more than 1500 bytes, so that it notices a path that only loses large packets.',
   ),
   probeFollower: optional(
     scriptShape,

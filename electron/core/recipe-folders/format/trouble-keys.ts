@@ -39,7 +39,7 @@ const causeShape: YamlShape<FileCause> = section(
   {
     pattern: required(
       patternListShape,
-      'The text to look for in the error of a client or a status script, in an `outage` or `warning`, or in a recent line of a log of that node. `*` stands for any characters. With a list, any entry may match. If several causes match lines that were logged together, the first cause counts.',
+      'The text to look for in the error of a client or a status script, in an `outage`, `warning` or diagnosis, or in a recent line of a log of that node. `*` stands for any characters. With a list, any entry may match. If several causes match lines that were logged together, the first cause counts.',
     ),
     sentence: required(
       sentenceShape,

@@ -42,10 +42,12 @@ export function buildFolderDatabaseView(
   polledResults: readonly NodeStatusResult[],
 ): DatabaseView {
   const nodeResults = database.kind === 'majority' ? treatJoiningAsCandidates(polledResults) : polledResults;
-  const statuses = nodeResults.flatMap(({ name, answers, report }) =>
-    answers && report !== null ? [{ ...report, name }] : [],
-  );
   let view = buildViewOfReplicas(file, database, nodeResults);
+  // What a server of another cluster reports is not about this one.
+  const foreignNodes = view.replicas.filter(({ foreign }) => foreign).map(({ node }) => node);
+  const statuses = nodeResults.flatMap(({ name, answers, report }) =>
+    answers && report !== null && !foreignNodes.includes(name) ? [{ ...report, name }] : [],
+  );
   if (database.kind === 'majority') view = withQuorumSize(view, statuses);
   const writableServers = listWritableServers(view, database, statuses);
   view = withClientPort(view, [...writableServers, ...statuses]);

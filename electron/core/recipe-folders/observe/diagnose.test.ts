@@ -88,7 +88,7 @@ it('explains a follower that does not replicate by its log, but not by a line fr
     lab.log = logged('the log 0007 was removed', 60_000);
     return (await shown(lab)).warnings.map(({ fix }) => fix);
   };
-  expect(await fixAfter(100)).toEqual(['The leader no longer has its log. Copy again: `quorate do a copy node-2`']);
+  expect(await fixAfter(100)).toEqual(['The leader no longer has its log. To repair it: `quorate do a copy node-2`']);
   expect(await fixAfter(20)).toEqual(['The cause is not known.']);
 });
 

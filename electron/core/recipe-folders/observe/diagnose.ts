@@ -3,6 +3,7 @@ import { memberActions } from '../../../../shared/model/member-actions.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { findCauseLineIndex } from '../../../../shared/text/cause-line.ts';
 import { containsPattern } from '../../../../shared/text/matches.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { quoteLogLine, adviseUnknownCause, isAboutTestData } from '../../recipes/causes.ts';
 import { simplifyJsonLine } from '../../recipes/log-file.ts';
@@ -62,8 +63,8 @@ export class CauseMatcher {
   }
 
   /**
-   * Returns the advice of the known cause that matches the `outage` or `warning` text of a status line, without a
-   * quote. Returns null if none matches.
+   * Returns the advice of the known cause that matches a sentence of a status line, without a quote.
+   * Returns null if none matches.
    */
   findAdviceForText(sentence: string, node: string): Advice | null {
     const cause = this.findCause(sentence);
@@ -75,11 +76,31 @@ export class CauseMatcher {
   }
 
   /**
-   * Like {@link findKnownAdvice}, but falls back to saying that the cause is unknown, with the most relevant log line.
+   * Like {@link findKnownAdvice}, but falls back to starting a stopped service, and then to saying that the cause is
+   * unknown. Both come with the most relevant log line.
    */
   getAdvice(symptom: NodeSymptom): Advice {
     const quote = symptom.error ?? findRelevantLogLine(symptom);
-    return this.findKnownAdvice(symptom) ?? { ...adviseUnknownCause(), ...(quote === null ? {} : { quote }) };
+    const guess = this.findStartAdvice(symptom) ?? adviseUnknownCause();
+    return this.findKnownAdvice(symptom) ?? { ...guess, ...(quote === null ? {} : { quote }) };
+  }
+
+  /**
+   * Returns the advice to start the services that were stopped on the symptom's node, or null if there are none. Its
+   * server can outlive such a service, or depend on one that is no database.
+   */
+  findStartAdvice({ node, serviceReport }: NodeSymptom): Advice | null {
+    const stopped = this.recipeFile.services.flatMap(({ name }) => {
+      const state = serviceReport?.services.get(name);
+      return state?.pid === null && !state.isWantedUp && state.isEnabled ? [name] : [];
+    });
+    if (stopped.length === 0) return null;
+    const introduction = `${formatList(stopped)} ${plural(stopped.length, 'was', 'were')} stopped there`;
+    return advise(
+      this.lab,
+      `The ${plural(stopped.length, 'service', 'services')} ${introduction}`,
+      actionRemedy(startServicesId, node),
+    );
   }
 
   /**
@@ -92,10 +113,11 @@ export class CauseMatcher {
     const canJoinNodes = recipeFile.join.length > 0;
     if (id === memberActions.remove.id && canJoinNodes)
       return advise(lab, `Replace ${node}`, { do: 'replace-member', node });
-    if (id === startServicesId) return advise(lab, 'Start the services', actionRemedy(id, node));
+    // The app shows an action as a button with its title, so the introduction must not repeat that.
+    if (id === startServicesId) return advise(lab, 'To repair it', actionRemedy(id, node));
     const action = recipeFile.actions.find((one) => one.id === id);
     if (action === undefined) return null;
-    return advise(lab, action.title, actionRemedy(action.id, action.on === 'node' ? node : undefined));
+    return advise(lab, 'To repair it', actionRemedy(action.id, action.on === 'node' ? node : undefined));
   }
 
   /**

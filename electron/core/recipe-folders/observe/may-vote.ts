@@ -14,8 +14,8 @@ export function markPossibleVoters(
   hasPersisted: HasPersisted,
 ): DatabaseView {
   // A replica's `servers` are the members that it knows, and its `peers` are the ids of those that it reaches.
-  const unreachableNodes = database.replicas.flatMap(({ servers, peers }) =>
-    servers.filter(({ id }) => peers?.includes(id) === false).map(({ node }) => node),
+  const unreachableNodes = database.replicas.flatMap(({ servers, peers, foreign }) =>
+    servers.filter(({ id }) => foreign !== true && peers?.includes(id) === false).map(({ node }) => node),
   );
   const replicas = database.replicas.map((replica): Replica => {
     const { node, kind, votes, cut, refusesStatus } = replica;

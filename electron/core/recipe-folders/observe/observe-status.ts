@@ -24,6 +24,7 @@ import { LagDetector } from './lag.ts';
 import { StatusSource } from './status-source.ts';
 import { markUnreachableVoters } from './unreachable-voters.ts';
 import { listFolderDatabaseWarnings, listUnfinishedNodeWarnings } from './warnings.ts';
+import { listDiagnosisWarnings } from './reported-warnings.ts';
 import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 import { UnobservableServerFinder } from './unobservable.ts';
@@ -137,6 +138,13 @@ class StatusWatch implements ProductWatch {
     const unfinishedNodes = new Set(
       shouldFormCluster(lab.request) ? nodeNames.filter((node) => hasUnfinishedSetup(listNodeReports(node))) : [],
     );
+    const warnings = observedDatabases.flatMap((observed) => observed.warnings);
+    const seemsHealthy = (node: string) =>
+      !unfinishedNodes.has(node) &&
+      observedDatabases.every(({ view }) => isWorking(view, node)) &&
+      !warnings.some((warning) =>
+        warning.node === undefined ? warning.subjects?.includes(node) : warning.node === node,
+      );
     return {
       databases: observedDatabases.map(({ view }) => view),
       services: new Map(nodeNames.map((node) => [node, [...new Set(listServices(observedDatabases, node))]])),
@@ -146,7 +154,14 @@ class StatusWatch implements ProductWatch {
       unfinishedMembers: unfinishedNodes,
       warnings: [
         ...listUnfinishedNodeWarnings(lab.request.name, unfinishedNodes),
-        ...observedDatabases.flatMap(({ warnings }) => warnings),
+        ...warnings,
+        ...observedDatabases.flatMap(({ view: database, reports }) =>
+          listDiagnosisWarnings(
+            { lab: lab.request.name, database, reports, causeMatcher: this.#causeMatcher },
+            seemsHealthy,
+            hasPersisted,
+          ),
+        ),
       ],
     };
   }
@@ -300,6 +315,10 @@ class StatusWatch implements ProductWatch {
     else endRoundAndPublish();
   }
 }
+
+/** Whether a node is connected, and reports that its server has a leader or belongs to a group, if it has a server. */
+const isWorking = ({ replicas }: DatabaseView, node: string): boolean =>
+  replicas.some((one) => one.node === node && one.answers && one.cut !== true && one.connected !== false);
 
 /** Lists the nodes that may be members although the list of voters does not name them. */
 function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {

@@ -3,6 +3,7 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Replica } from '../../../../shared/model/replica.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { memberActions } from '../../../../shared/model/member-actions.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -12,6 +13,7 @@ import { buildForeignClusterWarning } from '../../observers/quorum-warnings.ts';
 import { adviseUnknownCause } from '../../recipes/causes.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import { startServicesId, type RecipeFile } from '../format/recipe-file.ts';
+import { findNodeByAddress } from './find-node.ts';
 import type { StatusFailure } from './query-status.ts';
 import type { NodeStatusResult } from './database-view.ts';
 import { findRelevantLogLine, type CauseMatcher, type NodeSymptom } from './diagnose.ts';
@@ -143,7 +145,10 @@ function diagnoseUnresponsive(
       message: `${database.short} keeps crashing on ${node}.`,
       ...causeMatcher.getAdvice(symptom),
     };
-  if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
+  if (failure !== null) {
+    const draft = diagnoseScriptFailure(facts, symptom, failure);
+    return { ...draft, message: `${draft.message}${describeOtherReports(facts, node)}` };
+  }
   const isServerStoppedOnRunningNode = replica.kind === 'stopped';
   if (!isServerStoppedOnRunningNode) return null;
   const quote = findRelevantLogLine(symptom);
@@ -165,6 +170,24 @@ function diagnoseUnresponsive(
     ...startAdvice,
     ...(quote === null ? {} : { quote }),
   };
+}
+
+/**
+ * Says how the other servers contradict the failure of a node's status script, in a sentence after a space. Empty if
+ * none reports that it works with that node.
+ */
+function describeOtherReports({ database, reports }: DatabaseWarningFacts, node: string): string {
+  const witnesses = database.replicas.filter((one) => one.answers && one.foreign !== true && one.cut !== true);
+  const followers = witnesses.filter(({ leader, connected }) => leader === node && connected === true);
+  const peers = witnesses.filter(({ node: name, servers, peers: reachedIds = [] }) => {
+    const replicating = reports.find((one) => one.name === name)?.report?.followers ?? [];
+    return (
+      replicating.some(({ address }) => findNodeByAddress(address, reports) === node) ||
+      servers.some((server) => server.node === node && reachedIds.includes(server.id))
+    );
+  });
+  const [others, claim] = followers.length > 0 ? [followers, 'it still leads'] : [peers, 'it is still connected'];
+  return others.length === 0 ? '' : ` According to ${formatList(others.map((one) => one.node))}, ${claim}.`;
 }
 
 /**

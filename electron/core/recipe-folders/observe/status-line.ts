@@ -42,6 +42,16 @@ const followerSchema = v.strictObject({
   lagBytes: v.optional(integerSchemaFrom(0)),
 });
 
+const diagnosisSchema = v.strictObject({
+  text: sentenceSchema,
+  // The server that it is about, if that is not the one that prints it.
+  about: v.optional(textSchema(200)),
+  informational: v.optional(booleanSchema),
+});
+
+/** Further diagnoses are left out, since a server with many problems must not lose its status. */
+const maxDiagnoses = 10;
+
 /** The fields are documented in docs/reference/recipe-scripts.md. */
 const statusLineSchema = v.strictObject({
   role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
@@ -72,6 +82,12 @@ const statusLineSchema = v.strictObject({
   outage: v.optional(sentenceSchema),
   warning: v.optional(sentenceSchema),
   repair: v.optional(textSchema(80)),
+  diagnoses: v.optional(
+    v.pipe(
+      v.array(diagnosisSchema, 'must be a list'),
+      v.transform((diagnoses) => diagnoses.slice(0, maxDiagnoses)),
+    ),
+  ),
   facts: v.optional(
     v.pipe(
       v.record(

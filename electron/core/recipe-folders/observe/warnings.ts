@@ -8,7 +8,8 @@ import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shar
 import type { HasPersisted } from '../../observers/problem-debouncer.ts';
 import { disagreementWarnings, describeMissingVoterRepairs } from '../../observers/quorum-warnings.ts';
 import { warningDelaysMs, listServerWarnings, type DatabaseWarningFacts } from './server-warnings.ts';
-import { listNamedNodes } from './find-node.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
+import { listReportedWarnings } from './reported-warnings.ts';
 import { listIgnoredFields } from './status-line.ts';
 
 /** The warning codes that only labs of recipe folders have, each with its description for the manual. */
@@ -130,7 +131,11 @@ function listEvenVoterWarnings({ database }: DatabaseWarningFacts): readonly War
 /** Warns about servers whose configured quorum (`needed`) is all voters. With one or two voters, that is normal. */
 function listAllVotesNeededWarnings({ database, reports }: DatabaseWarningFacts): readonly Warning[] {
   const { voters } = getQuorum(database);
-  const nodes = reports.filter(({ answers, report }) => answers && report?.needed === voters).map(({ name }) => name);
+  const nodes = reports
+    .filter(
+      ({ name, answers, report }) => answers && report?.needed === voters && !findReplica(database, name)?.foreign,
+    )
+    .map(({ name }) => name);
   if (voters <= 2 || nodes[0] === undefined) return [];
   return [
     {
@@ -157,10 +162,10 @@ function buildQuorumAdvice({ lab, recipeFile, database }: DatabaseWarningFacts, 
   const remedy = { do: 'action', action: action.id, node: newestReplica.node } as const;
   const nodesWithoutIndex = replicas.filter(({ index }) => index === null).map(({ node }) => node);
   if (nodesWithoutIndex.length === 0)
-    return advise(lab, `No copy is newer than that on ${newestReplica.node}. ${action.title}`, remedy);
+    return advise(lab, `No copy is newer than that on ${newestReplica.node}. Continue from it`, remedy);
   const caution = `The position of ${formatList(nodesWithoutIndex)} is not known. Writes that ${newestReplica.node} lacks would be lost.`;
   const prefix = bringBackText === '' ? '' : `${bringBackText}. Otherwise: `;
-  return advise(lab, `${prefix}${action.title}`, {
+  return advise(lab, `${prefix}Continue from the copy on ${newestReplica.node}`, {
     ...remedy,
     caution,
   });
@@ -247,48 +252,4 @@ function advisePromotion({ lab, recipeFile, database }: DatabaseWarningFacts): A
     );
   if (failoverManager === undefined) return {};
   return { fix: `${failoverManager} has not promoted a ${rolePhrases.backupNoun} yet.` };
-}
-
-/**
- * Turns the `outage` and `warning` fields of status lines into warnings. The same sentence from several nodes becomes
- * one warning.
- */
-function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
-  const { reports, causeMatcher } = facts;
-  return (['outage', 'warning'] as const).flatMap((field) => {
-    const reportsWithField = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
-    return [...new Set(reportsWithField.map(({ report }) => report?.[field]))].map((sentence): Warning => {
-      const reportsWithSentence = reportsWithField.filter(({ report }) => report?.[field] === sentence);
-      const [firstReport] = reportsWithSentence;
-      const node = firstReport?.name ?? '';
-      const adviceFromLog = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
-      const adviceFromSentence = causeMatcher.findAdviceForText(sentence ?? '', node);
-      const adviceFromRepairField = causeMatcher.findRepairAdvice(firstReport?.report?.repair, node);
-      return {
-        code: `status/${field}`,
-        message: `${formatList(reportsWithSentence.map(({ name }) => name))}: ${sentence}.`,
-        ...chooseAdvice(adviceFromSentence, adviceFromRepairField, adviceFromLog),
-        ...(reportsWithSentence.length === 1 ? { node } : {}),
-        subjects: [
-          ...reportsWithSentence.map(({ name }) => name),
-          ...listNamedNodes(sentence ?? '', reports),
-          ...(sentence?.match(/\b\d+(?:\.\d+){3}\b/g) ?? []),
-        ],
-      };
-    });
-  });
-}
-
-/**
- * Chooses the first available advice: that of a known cause that matches the reported sentence, that of the `repair` in
- * the status line, or that of a known cause in the node's log.
- */
-function chooseAdvice(
-  fromSentence: Advice | null,
-  fromRepairField: Advice | null,
-  fromLog: Advice | null,
-): Advice | null {
-  if (fromSentence === null) return fromRepairField ?? fromLog;
-  // If both have the same fix, prefer the advice from the log, which includes a quote.
-  return fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
 }

@@ -12,7 +12,9 @@ import { findDaemonCrash } from './crashing-daemons.ts';
 function buildReport(isCrashing: boolean, ...lines: readonly (readonly [LogLine['level'], string])[]): ServiceReport {
   return {
     at: 0,
-    services: new Map([['corosync', { isCrashing, isWantedUp: isCrashing, pid: null, secondsInState: 1 }]]),
+    services: new Map([
+      ['corosync', { isCrashing, isWantedUp: isCrashing, isEnabled: true, pid: null, secondsInState: 1 }],
+    ]),
     logLines: lines.map(([level, text]) => ({ node: 'p3', file: 'corosync', at: 0, level, text })),
   };
 }
