@@ -253,9 +253,10 @@ canary:
     etcdctl get --consistency=s --keys-only "quorate/$drill/$n" | grep .
   list: etcdctl get --prefix --keys-only quorate/ | sed -n 's|^quorate/||p'
   remove: etcdctl del --prefix "quorate/$drill/"
-  # A read that needs the quorum, as a write does.
+  # A read that needs the quorum, as a write does. The spaces fill more than one packet, so that a path fails that only loses large ones.
   probe: |
-    range='{"key":"AA==","count_only":true}' target=$server:${QUORATE_SERVER_PORT:-2379}
+    printf -v range '{%3000s"key":"AA==","count_only":true}'
+    target=$server:${QUORATE_SERVER_PORT:-2379}
     [ "${QUORATE_SERVER_TLS:-}" != true ] || ETCDCTL_ENDPOINTS=https://$target exec etcdctl get quorate/
     # ask-http starts faster, and curl waits longer.
     said=$(ask-http "$target" /v3/kv/range "$range" 2>/dev/null) || said=$(curl -sS "$target/v3/kv/range" -d "$range")
@@ -287,7 +288,26 @@ application: |
 tests:
   - { title: The quota is used up, set: { quota: 4 }, do: fill, expect: no-writes, repair: free-space }
 
+routine:
+  - '"msg":"finished scheduled compaction"'
+  - '"msg":"compact tree index"'
+  - '"msg":"storing new hash"'
+  - '"msg":"triggering snapshot"'
+  - '"msg":"saved snapshot"'
+  - '"msg":"compacted Raft logs"'
+  - '"msg":"purged"'
+  - '"msg":"trace['
+  - 'setting up serving from embedded etcd failed*closed'
+  # The status script finds out whether a port has TLS.
+  - 'rejected connection*"remote-addr":"127.0.0.1:*"error":"EOF"'
+  - 'rejected connection*"remote-addr":"127.0.0.1:*first record does not look like a TLS handshake'
+  # Quorate's own writes and probes.
+  - '"msg":"failed to apply request"*quorate/'
+  - '"msg":"apply request took too long"*count_only:true'
+
 causes:
+  - pattern: 'is unhealthy: '
+    sentence: Clients that ask for the members get that URL. Correct advertise-client-urls in /etc/etcd.yaml, and restart etcd.
   # Freeing space would also clear this alarm, without repairing the member.
   - pattern: [alarm*CORRUPT, corrupt cluster]
     sentence: The data of a member differs from that of the others. Find the member that is down with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
@@ -499,6 +519,13 @@ troubles:
     says: listen-client-urls
     mend:
       [{ on: follower, run: "sed -i '/listen-client/s/127.0.0.1/0.0.0.0/' /etc/etcd.yaml && systemctl restart etcd" }]
+    leavesNoTrace: true
+  wrong-client-url:
+    title: A member advertises a port on which it does not listen
+    stage: [{ on: follower, run: "sed -i '/^advertise-client/s/2379/2397/' /etc/etcd.yaml && systemctl restart etcd" }]
+    about: follower
+    says: [2397 is unhealthy, advertise-client-urls]
+    mend: [{ on: follower, run: "sed -i '/^advertise-client/s/2397/2379/' /etc/etcd.yaml && systemctl restart etcd" }]
     leavesNoTrace: true
 
 variants:

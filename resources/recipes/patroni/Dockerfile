@@ -10,5 +10,5 @@ RUN mkdir -p /etc/postgresql-common/createcluster.d \
 COPY applied-index ask-patroni etcd-status postgres-status stored-members data/ /usr/local/bin/
 # psql itself comes first: Debian's wrapper in Perl takes longer than a query.
 ENV PATH=/usr/lib/postgresql/17/bin:$PATH PGUSER=postgres PATRONICTL_CONFIG_FILE=/etc/patroni/config.yml EDITOR=nano
-COPY bbolt.pl port.bash /usr/local/lib/
+COPY bbolt.pl cluster-logins.conf diagnoses.sql port.bash /usr/local/lib/
 ENV BASH_ENV=/usr/local/lib/port.bash

@@ -425,6 +425,36 @@ actions:
     steps:
       - *restart-patroni
       - { title: Wait until it responds, run: ask-patroni /patroni >/dev/null, retry: true }
+  allow-logins:
+    title: Allow the logins of the cluster
+    help: Puts rules for postgres and replicator first in pg_hba.conf, and in each list from which Patroni writes that file.
+    group: Repair
+    on: lab
+    effect: ends split
+    steps:
+      # Patroni only rewrites pg_hba.conf in a reload, for which it must log in.
+      - title: Add the rules to pg_hba.conf and config.yml
+        on: all
+        run: |
+          rules=$(cat /usr/local/lib/cluster-logins.conf)
+          RULES=$rules perl -0pi -e '
+            my @rules = split /\n/, $ENV{RULES};
+            next if /pg_hba:\W*\Q$rules[0]/;
+            s/^( +pg_hba: *\n)(?=( *)- )/$1 . join "", map "$2- $_\n", @rules/me or s/^( +pg_hba: *\[)/$1 . join "", map "$_, ", @rules/me;
+          ' /etc/patroni/config.yml
+          cd /var/lib/postgresql/data
+          [ -e postmaster.pid ] || exit 0
+          file=$(sed -n "s/^hba_file = '\(.*\)'/\1/p" postgresql.conf)
+          old=$(cat "${file:=pg_hba.conf}")
+          printf '%s\n' "$rules" "$old" >"$file"
+          ! pgrep -xF postmaster.pid postgres || pkill -HUP -F postmaster.pid
+      - title: Add them to the list in etcd, if there is one
+        run: |
+          config=$(etcdctl get --print-value-only /service/lab/config)
+          jq -e .postgresql.pg_hba <<<"$config" >/dev/null || exit 0
+          jq --arg rules "$(cat /usr/local/lib/cluster-logins.conf)" '($rules / "\n") as $new | {postgresql: {pg_hba: ($new + (.postgresql.pg_hba - $new))}}' <<<"$config" |
+            patronictl edit-config --force --apply -
+      - { title: Reload Patroni, on: all, run: '! systemctl -q is-active patroni || systemctl reload patroni' }
   reinit:
     title: Copy the data again
     help: Replaces the data of this standby by a new copy, e.g. if it cannot be rewound.
@@ -564,8 +594,13 @@ canary:
   remove: |
     psql -Xq "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" -v ON_ERROR_STOP=1 \
       -v drill="$drill" <<<"SELECT format('DELETE FROM quorate_canary WHERE drill = %L', :'drill') WHERE to_regclass('quorate_canary') IS NOT NULL \gexec"
-  probe: psql -X "host=$server port=${QUORATE_SERVER_PORT:-5432} target_session_attrs=read-write" -c ''
-  probeFollower: psql -X "host=$server port=${QUORATE_SERVER_PORT:-5432}" -c ''
+  # The query and its result each fill more than one packet, so that a path fails that only loses large ones.
+  probe: |
+    printf -v text %3000s
+    psql -XAt "host=$server port=${QUORATE_SERVER_PORT:-5432} target_session_attrs=read-write" -c "SELECT '$text'"
+  probeFollower: |
+    printf -v text %3000s
+    psql -XAt "host=$server port=${QUORATE_SERVER_PORT:-5432}" -c "SELECT '$text'"
 
 console:
   - patronictl list
@@ -639,7 +674,51 @@ tests:
     run: systemctl stop etcd
     expect: 0
 
+routine:
+  - 'LOG:  checkpoint '
+  - 'LOG:  restartpoint '
+  - 'LOG:  recovery restart point at'
+  - 'INFO: no action. I am'
+  - 'INFO: PAUSE: no action. I am'
+  - '"msg":"finished scheduled compaction"'
+  - '"msg":"compact tree index"'
+  - '"msg":"storing new hash"'
+  - '"msg":"triggering snapshot"'
+  - '"msg":"saved snapshot"'
+  - '"msg":"compacted Raft logs"'
+  - '"msg":"purged"'
+  - '"msg":"trace['
+  - 'setting up serving from embedded etcd failed*closed'
+  # The status script finds out whether a port has TLS.
+  - 'rejected connection*"remote-addr":"127.0.0.1:*"error":"EOF"'
+  - 'rejected connection*"remote-addr":"127.0.0.1:*first record does not look like a TLS handshake'
+  # The status script and the probes hang up after a timeout, and pg_isready asks a server that is starting.
+  - 'could not receive data from client: Connection reset by peer'
+  - 'could not send data to client: Broken pipe'
+  - 'FATAL:  connection to client lost'
+  - '] FATAL:  the database system is'
+  - 'Exception happened during processing of request from 127.0.0.1'
+  - 'BrokenPipeError: '
+
 causes:
+  - pattern: 'pg_stat_archiver: '
+    sentence: The server keeps its WAL until archive_command succeeds, so its disk fills up. Its log has the error.
+  - pattern: 'pg_replication_slots: '
+    sentence: Let the consumer of the slot catch up, or remove the slot. An invalid slot can only be dropped.
+  - pattern: ['pg_file_settings: ', 'pg_hba_file_rules: ', 'pg_ident_file_mappings: ']
+    sentence: Correct that where it is set, with patronictl edit-config, in /etc/patroni/config.yml or with ALTER SYSTEM. Until then, PostgreSQL may not start again.
+  - pattern: [Pending restart (, 'pending_restart: ']
+    sentence: Apply it with patronictl restart, or undo the change.
+  - pattern: 'checksum_failures: '
+    sentence: Its log names the damaged file. Copy the data again with patronictl reinit, on a primary after a switchover. pg_stat_reset clears the count.
+  - pattern: 'datconnlimit: '
+    sentence: A DROP DATABASE was interrupted. Run it again.
+  - pattern: its replay of the WAL is paused
+    sentence: Its readers see old data.
+    command: psql -c 'SELECT pg_wal_replay_resume()'
+  - pattern: ['no pg_hba.conf entry for host "[local]"', 'pg_hba.conf rejects connection for host "[local]"']
+    sentence: Its list postgresql.pg_hba lacks the login of Patroni, which Patroni needs even to apply a corrected list.
+    repair: allow-logins
   - pattern:
       [
         requested WAL segment * has already been removed,
@@ -651,11 +730,13 @@ causes:
   - pattern: password authentication failed for user "replicator"
     sentence: The primary does not accept its password. Correct postgresql.authentication.replication in /etc/patroni/config.yml, and restart Patroni.
   - pattern: [no pg_hba.conf entry for replication, pg_hba.conf rejects replication]
-    sentence: The pg_hba.conf of the primary does not let it replicate. Correct postgresql.pg_hba in /etc/patroni/config.yml there, and reload Patroni.
+    sentence: The pg_hba.conf of the primary does not let it replicate. Patroni writes that file from postgresql.pg_hba, in /etc/patroni/config.yml or else in etcd.
+    repair: allow-logins
   - pattern: password authentication failed for user "postgres"
     sentence: The password of postgres is not the one in /root/.pgpass of the client. Change one of them.
   - pattern: [no pg_hba.conf entry for host, pg_hba.conf rejects connection]
-    sentence: Its pg_hba.conf does not let the client in. Correct postgresql.pg_hba in /etc/patroni/config.yml there, and reload Patroni.
+    sentence: Its pg_hba.conf does not let the client in. Patroni writes that file from postgresql.pg_hba, in /etc/patroni/config.yml or else in etcd.
+    repair: allow-logins
   - pattern: its synchronous_standby_names
     sentence: Remove that with ALTER SYSTEM or patronictl edit-config. With synchronous_mode, Patroni sets it itself.
   - pattern: the leader lock lasts
@@ -684,6 +765,8 @@ causes:
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only
     sentence: That counts bytes. Raise it in /etc/etcd.yaml, and restart etcd.
+  - pattern: 'is unhealthy: '
+    sentence: Patroni gets that URL when it asks for the members. Correct advertise-client-urls in /etc/etcd.yaml, and restart etcd.
   - pattern: slow fdatasync
     sentence: The disk needs more than a second for a sync, so writes and heartbeats time out. Give etcd a faster disk, or one of its own.
   - pattern: alarm NOSPACE
@@ -814,14 +897,34 @@ troubles:
     about: followers
     says: postgresql.pg_hba
     expect: followers
-    mend:
-      [
-        {
-          on: followers,
-          run: sed -i s/'host other all'/'host all all'/ /etc/patroni/config.yml && patronictl reload lab "$node" --force,
-        },
-      ]
-    leavesNoTrace: true
+  logins-omitted:
+    title: A new list for pg_hba omits the logins of Patroni and the standbys
+    stage:
+      - run: |
+          echo 'postgresql: { pg_hba: [host all monitor all md5] }' | patronictl edit-config --force --apply -
+      - {
+          on: all,
+          run: "sed -i -E '/^ +(pg_hba:|- local |- host )/d' /etc/patroni/config.yml && systemctl stop patroni",
+        }
+      - { on: all, run: systemctl start patroni }
+    says: [pg_hba.conf, allow-logins]
+    expect: no-writes
+  paused-and-stopped:
+    title: Patroni was paused, and stopped on the primary
+    stage: [{ do: pause }, { run: systemctl stop patroni }]
+    about: leader
+    says: [Patroni is stopped, restart-patroni]
+    expect: followers
+  archiving-fails:
+    title: The command that archives the WAL fails
+    stage:
+      - run: patronictl edit-config --force -p archive_mode=on -p archive_command='cp %p /missing/%f'
+      - { on: all, run: 'until ask-patroni /patroni | grep pending_restart; do sleep 0.5; done' }
+      - run: patronictl restart --force lab
+      - run: psql -Xc 'SELECT txid_current()' -c 'SELECT pg_switch_wal()'
+    about: leader
+    says: [pg_stat_archiver, archive_command]
+    mend: [{ run: patronictl edit-config --force -p archive_command=/bin/true }]
   standby-misnamed:
     title: Commits wait for a standby that does not exist
     stage: [{ run: patronictl edit-config --force -p synchronous_standby_names=typo }]

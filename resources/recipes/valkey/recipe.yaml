@@ -328,6 +328,12 @@ actions:
           valkey-cli -e -p $sentinelPort SENTINEL RESET lab
           until [ "$(valkey-cli -p $sentinelPort --json SENTINEL SENTINELS lab | jq length)" -ge $(($(wc -w <<<"$addresses") - 1)) ]; do sleep 0.2; done
       - { title: Wait until the Sentinels know the replicas again, on: all, run: *replicasKnown }
+  unpause:
+    title: End CLIENT PAUSE
+    help: Lets all servers take the commands that they hold back.
+    on: lab
+    effect: none
+    steps: [{ title: Unpause the clients, on: all, run: valkey-cli -e -p $valkeyPort CLIENT UNPAUSE }]
   min-replicas:
     title: Set the replicas needed to write
     help: A primary that is cut off then stops taking writes that it would lose, after min-replicas-max-lag (10 s).
@@ -434,8 +440,14 @@ canary:
     primary=$(primary-address --options $addresses)
     valkey-cli -e -t 1 $primary KEYS "quorate:$drill:*" | xargs -r valkey-cli -e $primary DEL
   # Writing no bytes is refused like any write, also for lack of memory, and changes nothing.
-  probe: valkey-cli -e -h "$server" -p "${QUORATE_SERVER_PORT:-6379}" SETRANGE quorate-probe 0 ''
-  probeFollower: valkey-cli -e -h "$server" -p "${QUORATE_SERVER_PORT:-6379}" ROLE
+  # The echo fills more than one packet in each direction, so that a path fails that only loses large ones.
+  probe: |
+    printf -v text %03000d
+    said=$(valkey-cli -h "$server" -p "${QUORATE_SERVER_PORT:-6379}" <<<"SETRANGE quorate-probe 0 ''"$'\n'"ECHO $text")
+    [[ $said == [0-9]*$'\n'"$text" ]] || { echo "${said%"$text"}" && exit 1; }
+  probeFollower: |
+    printf -v text %03000d
+    valkey-cli -e -h "$server" -p "${QUORATE_SERVER_PORT:-6379}" ECHO "$text"
 
 console:
   - valkey-cli INFO replication
@@ -469,7 +481,28 @@ tests:
     repair: min-replicas
   - { title: The memory is used up, on: leader, run: valkey-cli -e CONFIG SET maxmemory 1, expect: no-writes }
 
+routine:
+  - changes in * seconds. Saving...
+  - Background saving started
+  - Background saving terminated with success
+  - DB saved on disk
+  - Fork CoW for
+  - Starting automatic rewriting of AOF
+  - Background AOF rewrite finished successfully
+  - Sentinel new configuration saved on disk
+
 causes:
+  - pattern: rdb_last_bgsave_status:err
+    sentence: Its last snapshot has failed, and its log says why. Correct that, and save again.
+    command: valkey-cli -e BGSAVE
+  - pattern: aof_last_bgrewrite_status:err
+    sentence: The last rewrite of its append-only file has failed, and its log says why. Correct that, and rewrite it again.
+    command: valkey-cli -e BGREWRITEAOF
+  - pattern: master_failover_state:waiting-for-sync
+    sentence: A FAILOVER holds back all writes until a replica has caught up.
+    command: valkey-cli -e FAILOVER ABORT
+  - pattern: has the flag s_down
+    sentence: That Sentinel gets no valid reply to its PING there. Check the address, the firewall and the password. SENTINEL RESET makes it forget a server that is gone.
   - pattern: [OOM command not allowed, more data than its maxmemory]
     sentence: With the policy noeviction, a primary refuses writes above its memory limit. Raise maxmemory, delete keys, or choose a maxmemory-policy that evicts.
   - pattern: NOREPLICAS
@@ -486,7 +519,7 @@ causes:
     sentence: Clients and Sentinel log in as the user default. Allow the command with ACL SETUSER, or give Sentinel an auth-user that may run it.
   - pattern: CLIENT PAUSE holds back
     sentence: The messages of Sentinel wait too, so it soon calls this server down.
-    command: valkey-cli -e CLIENT UNPAUSE
+    repair: unpause
   - pattern: Running in protected mode
     sentence: Without a password, protected-mode only lets in clients of its own node.
     command: valkey-cli -e CONFIG SET protected-mode no
