@@ -436,7 +436,7 @@ actions:
       - title: Add the rules to pg_hba.conf and config.yml
         on: all
         run: |
-          rules=$(cat /usr/local/lib/cluster-logins.conf)
+          rules=$(cluster-logins)
           RULES=$rules perl -0pi -e '
             my @rules = split /\n/, $ENV{RULES};
             next if /pg_hba:\W*\Q$rules[0]/;
@@ -452,7 +452,7 @@ actions:
         run: |
           config=$(etcdctl get --print-value-only /service/lab/config)
           jq -e .postgresql.pg_hba <<<"$config" >/dev/null || exit 0
-          jq --arg rules "$(cat /usr/local/lib/cluster-logins.conf)" '($rules / "\n") as $new | {postgresql: {pg_hba: ($new + (.postgresql.pg_hba - $new))}}' <<<"$config" |
+          jq --arg rules "$(cluster-logins)" '($rules / "\n") as $new | {postgresql: {pg_hba: ($new + (.postgresql.pg_hba - $new))}}' <<<"$config" |
             patronictl edit-config --force --apply -
       - { title: Reload Patroni, on: all, run: '! systemctl -q is-active patroni || systemctl reload patroni' }
   reinit:
@@ -919,7 +919,7 @@ troubles:
     title: The command that archives the WAL fails
     stage:
       - run: patronictl edit-config --force -p archive_mode=on -p archive_command='cp %p /missing/%f'
-      - { on: all, run: 'until ask-patroni /patroni | grep pending_restart; do sleep 0.5; done' }
+      - { on: all, run: 'until curl -s 127.0.0.1:8008/patroni | grep pending_restart; do sleep 0.5; done' }
       - run: patronictl restart --force lab
       - run: psql -Xc 'SELECT txid_current()' -c 'SELECT pg_switch_wal()'
     about: leader

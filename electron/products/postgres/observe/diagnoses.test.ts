@@ -52,6 +52,6 @@ it('leaves a lost slot to the warning about its standby, or lets it wait for one
 });
 
 it('has the same query as the recipe patroni, whose folder must be complete', () => {
-  const file = new URL('../../../../resources/recipes/patroni/diagnoses.sql', import.meta.url);
-  expect(readFileSync(file, 'utf8').trimEnd()).toBe(diagnosesQuery);
+  const file = new URL('../../../../resources/recipes/patroni/diagnoses.pl', import.meta.url);
+  expect(readFileSync(file, 'utf8')).toContain(`\n${diagnosesQuery}\n`);
 });

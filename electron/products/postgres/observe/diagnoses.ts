@@ -2,7 +2,7 @@ import * as v from 'valibot';
 
 /**
  * The query for what a server's own views rate as abnormal (PostgreSQL 17 documentation, 27.2 and 52). The recipe
- * `patroni` has the same one in `diagnoses.sql`.
+ * `patroni` has the same one in `diagnoses.pl`.
  */
 export const diagnosesQuery = `SELECT source, source || ': ' || text AS text, informational, slot FROM (
   -- A command that is not found ends the archiver, which then counts no failure.

@@ -1,3 +1,7 @@
+# The query for what the views of PostgreSQL 17 rate as abnormal.
+use strict;
+
+sub diagnoses_query { <<'END_OF_QUERY' }
 SELECT source, source || ': ' || text AS text, informational, slot FROM (
   -- A command that is not found ends the archiver, which then counts no failure.
   SELECT 'pg_stat_archiver', CASE WHEN last_failed_wal = file THEN 'archiving ' || file || ' failed'
@@ -32,3 +36,6 @@ SELECT source, source || ': ' || text AS text, informational, slot FROM (
     WHERE apply_error_count > 0 AND subenabled AND NOT pg_is_in_recovery()
       AND NOT EXISTS (SELECT FROM pg_stat_subscription WHERE subid = stats.subid AND pid IS NOT NULL)
 ) AS diagnoses (source, text, informational, slot) ORDER BY informational LIMIT 10
+END_OF_QUERY
+
+1;
