@@ -2,7 +2,6 @@ import type { DatabaseView } from '../model/database.ts';
 import type { Replica } from '../model/replica.ts';
 import { listPromotionQuorums } from './manager-quorum.ts';
 import { getTally } from './quorum.ts';
-import type { VerdictInput } from './verdict-types.ts';
 import { listObstacles, unsatisfiable, type WriteRequirement } from './write-requirements.ts';
 
 // One failed source is not the state of a lab. Where the servers' own reports do not settle whether writes work, the
@@ -21,20 +20,6 @@ export function isStatusInDoubt(database: DatabaseView): boolean {
   const silentServers = database.replicas.filter(isSilent);
   if (state === 'quorum' || state === 'split' || asking || silentServers.length === 0) return false;
   return state !== 'lost' || answering + silentServers.filter(({ node }) => members.includes(node)).length >= needed;
-}
-
-/**
- * Lists the members through which clients write, in a database whose servers forward writes. Where the product assigns
- * the votes, a member serves clients with or without one.
- */
-export function listServingMembers(database: DatabaseView): readonly string[] {
-  const { voting } = getTally(database);
-  if (database.traits.forwardsWrites !== true || database.traits.assignsVotes !== true) return voting;
-  const nonVoters = database.replicas.filter(
-    ({ kind, answers, impaired, cut, foreign }) =>
-      (kind === 'standby' || kind === 'spare') && answers && impaired === undefined && cut !== true && foreign !== true,
-  );
-  return [...voting, ...nonVoters.map(({ node }) => node)];
 }
 
 /** Lists the databases whose failover manager depends on this one, e.g. on Corosync's membership or on etcd. */
@@ -64,7 +49,7 @@ export function doClientsWrite(database: DatabaseView, databases: readonly Datab
 export function applyClientResult(
   requirements: readonly WriteRequirement[],
   database: DatabaseView,
-  { databases }: Pick<VerdictInput, 'databases'>,
+  { databases }: { readonly databases: readonly DatabaseView[] },
 ): readonly WriteRequirement[] {
   if (getTally(database).asking || !doClientsWrite(database, databases)) return requirements;
   const isManagerDatabase = listManagedDatabases(database, databases).length > 0;

@@ -4,7 +4,7 @@ import {
   listPromotableReplicas,
   explainUnfitCandidate,
 } from './activity.ts';
-import { listServingMembers } from './client-result.ts';
+import { listServingMembers } from './votes.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { listLinkedQuorumRequirements, mayRegroup, listReachabilityRequirements } from './link-requirements.ts';
 import { isCutFrom } from '../model/replica.ts';
@@ -83,7 +83,7 @@ function refusingVoterRequirements(
   if (canAnyServerWrite && refusingVoters.length > 0) {
     // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
-    const acceptingMembers = listServingMembers(database).filter((node) =>
+    const acceptingMembers = listServingMembers(database, { voting: workingVoters }).filter((node) =>
       replicas.some((one) => one.node === node && one.refusesClients === undefined),
     );
     return [

@@ -310,3 +310,16 @@ function describeDisagreement(dissenters: readonly Replica[], leader: Replica | 
 function listNodeNames(replicas: readonly Replica[]): readonly string[] {
   return replicas.map((replica) => replica.node);
 }
+
+/**
+ * Lists the members through which clients write, in a database whose servers forward writes. Where the product assigns
+ * the votes, a member serves clients with or without one.
+ */
+export function listServingMembers(database: DatabaseView, { voting }: Pick<Tally, 'voting'>): readonly string[] {
+  if (database.traits.forwardsWrites !== true || database.traits.assignsVotes !== true) return voting;
+  const nonVoters = database.replicas.filter(
+    ({ kind, answers, impaired, cut, foreign }) =>
+      (kind === 'standby' || kind === 'spare') && answers && impaired === undefined && cut !== true && foreign !== true,
+  );
+  return [...voting, ...nonVoters.map(({ node }) => node)];
+}

@@ -196,6 +196,12 @@ it('names the repair by its number if the shell cannot quote its command', async
   await runInspectCommand(cli, lab);
   expect(seen.stdout).toContain(`  fix 1: on node-1, ${remedy.command}\n  To run it: quorate repair lab 1\n`);
   expect(seen.stdout).toContain('warning: No. (Run `quorate repair lab 1`.)');
+});
+
+it('prints how to connect in the syntax of the shell', async () => {
+  vi.stubEnv('QUORATE_SHELL', 'powershell');
+  const { cli, seen } = createCli(healthy);
+  await runInspectCommand(cli, lab);
   expect(seen.stdout).toContain('  $env:PGPASSWORD = "$(quorate exec -n lab node-1 "--" sed');
 });
 

@@ -3,7 +3,8 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import { isSilent, isStatusInDoubt, listServingMembers } from '../../../shared/verdict/client-result.ts';
+import { isSilent, isStatusInDoubt } from '../../../shared/verdict/client-result.ts';
+import { listServingMembers } from '../../../shared/verdict/votes.ts';
 import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Advice } from '../../../shared/verdict/remedy.ts';
@@ -254,7 +255,7 @@ class ClientPaths implements ObserverPart {
    */
   #listTargets(database: DatabaseView): readonly ClientTarget[] {
     const { state, leader } = getQuorum(database);
-    const servingMembers = listServingMembers(database);
+    const servingMembers = listServingMembers(database, getQuorum(database));
     const hasTotalOutage = database.outage !== undefined && database.outage.partly !== true;
     if (state !== 'quorum' || hasTotalOutage) return [];
     return database.replicas.flatMap((replica) => {

@@ -8,7 +8,7 @@ import { buildLxdEntities, groupResultsByTable } from './entities.ts';
 import { readWarningTypes, selectListedWarnings, withUnavailableObjects } from './listed-warnings.ts';
 import { incusSources } from './sources.ts';
 import type { SqlResultRow } from './sql-results.ts';
-import type { LxdWarningFacts } from './warnings.ts';
+import type { LxdWarningFacts } from './warning-facts.ts';
 
 // The row and the entry of the API in one, with the values of Incus 6.0.4.
 const unavailable = {

@@ -9,7 +9,7 @@ import { listVanishedMembers } from './causes.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { findLoggedError } from './evidence.ts';
 import type { ListedWarning } from './listed-warnings.ts';
-import type { LxdWarningFacts } from './warnings.ts';
+import type { LxdWarningFacts } from './warning-facts.ts';
 
 /** What LXD or Incus reports about itself, besides its member list. */
 export interface ProductReports {

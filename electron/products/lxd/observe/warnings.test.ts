@@ -7,7 +7,8 @@ import { buildAbsenceWarnings, withRootCauses } from '../../../../shared/verdict
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
 import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
-import { findLeftovers, buildLxdWarnings, type LxdWarningFacts } from './warnings.ts';
+import { findLeftovers, buildLxdWarnings } from './warnings.ts';
+import type { LxdWarningFacts } from './warning-facts.ts';
 
 const database = dqlite(['up', 'up', 'up']);
 const raft = (database.replicas[0]?.servers ?? []).map(({ id, address }) => ({ id, address, role: 'voter' }));

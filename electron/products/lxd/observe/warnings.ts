@@ -1,7 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { Impairment } from '../../../../shared/model/replica.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import type { Quote } from '../../../../shared/model/quote.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
@@ -16,50 +14,19 @@ import {
 } from '../../../core/observers/quorum-warnings.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
 import { adviseWaitingForVanished, listLxdKnownCauses } from './causes.ts';
-import { findLoggedError, type ClusterEvidence } from './evidence.ts';
-import type { ClusterMember } from './cluster-members.ts';
-import { listLxdDiagnoses, type ProductReports } from './diagnoses.ts';
+import { findLoggedError } from './evidence.ts';
+import { listLxdDiagnoses } from './diagnoses.ts';
 import { buildFailureDomainWarnings } from './failure-domains.ts';
 import { applyMemberFaults } from './impairments.ts';
 import type { RaftNode } from './raft-node.ts';
-import type { RollingUpgrade } from './rolling-upgrade.ts';
-import type { LxdSources } from './sources.ts';
 import { getCellText, type SqlResultRow } from './sql-results.ts';
+import type { LxdWarningFacts } from './warning-facts.ts';
 
 /**
  * How long each condition must persist before it causes a warning. Members join and leave in several steps, and a join
  * takes 1 to 3 s (up to 10 s on a busy machine).
  */
 const debounceMs = { leftoverServer: 5000, pendingJoin: 15_000, nonMember: 5000, unresponsiveApi: 3000 };
-
-export interface LxdWarningFacts {
-  /** The name of the lab, for the commands in the advice. */
-  readonly lab: string;
-  readonly sources: LxdSources;
-  /** The database as its servers report it. */
-  readonly database: DatabaseView;
-  /** The reason why a server that responds cannot vote, by node. */
-  readonly impairments: ReadonlyMap<string, Impairment>;
-  /** The rolling upgrade in progress, or null. */
-  readonly upgrade: RollingUpgrade | null;
-  /** The Raft servers that are not members, see {@link findLeftovers}. */
-  readonly leftovers: readonly RaftNode[];
-  /** The rows of LXD's database table `nodes`, one for each member, or null while they are unknown. */
-  readonly memberRows: readonly SqlResultRow[] | null;
-  /** LXD's member list, or null while it is unknown. */
-  readonly members: readonly ClusterMember[] | null;
-  /** Returns the lab node that has this address, or null. */
-  readonly findNodeByAddress: (address: string) => string | null;
-  /** Nodes whose daemon responds. */
-  readonly respondingNodes: readonly string[];
-  /** The errors of members whose API is stuck, and the unresponsive nodes that they may be waiting for. */
-  readonly stuckApis?: { readonly errors: readonly Quote[]; readonly hangingNodes: readonly string[] };
-  /** The error of the last request for the member list, or null if it succeeded. */
-  readonly apiError: Quote | null;
-  readonly evidence: ClusterEvidence;
-  /** Missing while the global database cannot be read. */
-  readonly reports?: ProductReports;
-}
 
 /**
  * Returns all warnings about an LXD or Incus lab.
