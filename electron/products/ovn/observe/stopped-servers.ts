@@ -84,8 +84,11 @@ export function listDeletedSocketWarnings(
       service &&
       (service.startCommand?.replace(' start ', ' restart ') ??
         formatServiceCommand(nodes, node, 'restart', { unit: service.unit ?? service.name, runitName: service.name }));
-    const advice =
-      command === undefined ? { fix: 'Restart the server.' } : advise(lab, 'Restart it', { do: 'type', node, command });
+    const advice = advise(
+      lab,
+      'Restart it',
+      command === undefined ? { do: 'restart', nodes: [node] } : { do: 'type', node, command },
+    );
     return [{ code: 'replica/no-socket', message, ...advice, node, subjects: [deletedSocket], database: id }];
   });
 }

@@ -22,8 +22,13 @@ const logical = {
 };
 
 /** The observations of lab `a` with these changes to its logical network, its nodes and its settings. */
-function seen(network: object = {}, facts: Partial<FoundNode> = {}, demo = true): Observations {
-  const ovn = { logical: { ...logical, ...network }, warnings: [] } as unknown as Observations;
+function seen(
+  network: object = {},
+  facts: Partial<FoundNode> = {},
+  demo = true,
+  warnings: object[] = [],
+): Observations {
+  const ovn = { logical: { ...logical, ...network }, warnings } as unknown as Observations;
   const request = { name: 'a', settings: { demo } } as unknown as LabRequest;
   const nodes = new LabNodes();
   nodes.set(
@@ -65,4 +70,9 @@ it.each([
   ['about nodes that are cut off', {}, { labels: { [labelKeys.addresses]: '{"a-mgmt":"10.0.0.11"}' } }, true],
 ])('there is no warning %s', (_, network, facts, demo) => {
   expect(seen(network, facts, demo)).toMatchObject({ warnings: [] });
+});
+
+it('leaves out a member whose chassis has a repair of its own', () => {
+  const { unfinishedMembers } = seen({}, {}, true, [{ code: 'chassis/not-working', node: 'node-2' }]);
+  expect(unfinishedMembers).toEqual(new Set(['node-3']));
 });

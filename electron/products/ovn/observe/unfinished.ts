@@ -23,7 +23,9 @@ export function addUnfinishedMembers(
   observations: Observations,
   { request, nodes, now }: Pick<ObservedLab, 'request' | 'nodes' | 'now'>,
 ): Observations {
-  const unfinishedNodes = listNodesWithoutPort(observations.logical ?? null, nodes.all, request, now());
+  const unfinishedNodes = listNodesWithoutPort(observations.logical ?? null, nodes.all, request, now())
+    // A chassis that does not work releases its ports, and its repair binds them again.
+    .filter((node) => !observations.warnings.some((one) => one.node === node && one.code === 'chassis/not-working'));
   if (unfinishedNodes.length === 0) return observations;
   return {
     ...observations,

@@ -1,9 +1,9 @@
 import { toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../../../shared/text/shell-line.ts';
-import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { IsDue } from '../daemons/delays.ts';
-import type { ChassisContext, ChassisFacts } from './facts.ts';
+import type { ChassisFacts } from './facts.ts';
 import type { SwitchInterface } from './interfaces.ts';
 
 /**
@@ -42,14 +42,4 @@ export function listInterfaceDiagnoses(
     })),
     ...(downNames.length === 0 ? [] : [downWarning]),
   ];
-}
-
-/** Suggests a repair if a device through which a node's tunnels leave is down. Returns null if none is. */
-export function suggestUnderlayRepair({ labName, allChassis }: ChassisContext, node: string): Advice | null {
-  const names = (allChassis.find((chassis) => chassis.node === node)?.interfaces ?? []).flatMap(
-    ({ name, use, isDown }) => (isDown && (use === 'underlay' || name === 'br-phy') ? name : []),
-  );
-  if (names.length === 0) return null;
-  const command = names.map((name) => `ip link set ${name} up`).join(' && ');
-  return advise(labName, `Open vSwitch reports ${formatList(names)} as down. Undo that`, { do: 'type', node, command });
 }

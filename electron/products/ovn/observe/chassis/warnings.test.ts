@@ -121,11 +121,6 @@ test.each<[string, Lab, string]>([
     },
     `${set}ovn-encap-type=geneve`,
   ],
-  [
-    'an underlay that is down',
-    { state: 'down', third: { interfaces: [{ ...underlay, isDown: true }] } },
-    'ip link set eth1 up',
-  ],
   ['a new system-id', { third: { isRegistered: false } }, `${set}system-id=node-3`],
   [
     'a wrong ovn-remote',
@@ -186,11 +181,16 @@ test.each<[string, readonly SwitchInterface[], string | undefined]>([
   ]);
 });
 
-test('a chassis that has lost all settings is restored by one action', () => {
-  expect(firstWarnings({ third: { fault: disconnected, settings: new Map() } }, 0)?.found).toMatchObject([
-    { remedies: [{ do: 'action', action: 'restore-chassis', node: 'node-3' }] },
-  ]);
-});
+const crashing = { daemon: 'controller', kind: 'failing' } as const;
+
+test.each([disconnected, crashing])(
+  'a chassis that has lost all settings is restored by one action: $kind',
+  (fault) => {
+    expect(firstWarnings({ third: { fault, settings: new Map() } }, 0)?.found).toMatchObject([
+      { remedies: [{ do: 'action', action: 'restore-chassis', node: 'node-3' }] },
+    ]);
+  },
+);
 
 test('passes on the errors of interfaces, and a workload that is down', () => {
   const interfaces = [

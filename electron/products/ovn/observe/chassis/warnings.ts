@@ -7,7 +7,7 @@ import { tunnelOverheadBytes } from '../../workloads/mtu.ts';
 import type { IsDue } from '../daemons/delays.ts';
 import { explainChassis, isOlderThanNorthd, findVersionMismatchLine, type ChassisProblem } from './causes.ts';
 import type { ChassisContext, ChassisFacts } from './facts.ts';
-import { listInterfaceDiagnoses, suggestUnderlayRepair } from './interface-warnings.ts';
+import { listInterfaceDiagnoses } from './interface-warnings.ts';
 import { suggestMtuRepair } from './mtu.ts';
 import { encapTypes, suggestSettingsRepair } from './settings-repair.ts';
 
@@ -89,10 +89,13 @@ function listBrokenTunnels(
 /** Returns the most fundamental problem of a chassis, or null if it works. */
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, isRegistered, laggingCfg, settings } = chassis;
-  // Without its settings, ovn-controller can neither connect nor create its bridge.
+  // Without its settings, ovn-controller can neither connect nor create its bridge, and that of OVN 23.03 crashes.
   const isWiped = ['system-id', 'ovn-remote', 'ovn-encap-ip'].every((key) => settings?.has(key) === false);
-  if (isWiped && (fault === null || fault.kind === 'disconnected' || fault.kind === 'no-bridge'))
-    return { kind: 'wiped' };
+  const mayFollowFromWipe =
+    fault === null ||
+    (fault.daemon === 'controller' && fault.kind !== 'stopped' && fault.kind !== 'frozen') ||
+    fault.kind === 'no-bridge';
+  if (isWiped && mayFollowFromWipe) return { kind: 'wiped' };
   // A fault of the chassis's daemons, such as `stopped` or `disconnected`, comes before any of its configuration.
   if (fault !== null) return fault;
   const mismatchLine = findVersionMismatchLine(context, chassis);
@@ -139,10 +142,7 @@ function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonl
     subjects: peers,
   });
   return [
-    ...findSuspects(
-      deadTunnels,
-      (node) => suggestSettingsRepair(inputs, node, 'tunnels') ?? suggestUnderlayRepair(inputs, node),
-    ).map((suspect): Warning => ({
+    ...findSuspects(deadTunnels, (node) => suggestSettingsRepair(inputs, node, 'tunnels')).map((suspect): Warning => ({
       code: 'tunnel/down',
       message: `Packets do not cross ${describeTunnels(suspect)}, although the nodes are running.`,
       ...buildAdvice(suspect, `Tunnels use UDP port 6081 on ${network}.`),

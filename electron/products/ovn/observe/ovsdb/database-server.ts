@@ -210,6 +210,8 @@ export class DatabaseServer {
     if (isDeleted) this.#stopSocketCheck = nodeTimers.after(socketCheckIntervalMs, () => void this.#checkSocket());
     if (isDeleted === this.#isSocketDeleted) return;
     this.#isSocketDeleted = isDeleted;
+    // The control socket may still tell the server's role.
+    if (isDeleted) this.#openControlConnection();
     onChange();
   }
 
