@@ -19,7 +19,8 @@ const buildFirstTableSubquery = (condition: string) => `(SELECT oid::regclass::t
 const padding = ' '.repeat(3000);
 
 /** The query for what this session may write. User objects have OIDs from 16384 (`FirstNormalObjectId`). */
-const rightsQuery = `SELECT $1::text, current_setting('transaction_read_only')::bool AS "isReadOnly",
+const rightsQuery = `SELECT $1::text, pg_is_in_recovery() AS "isStandby",
+  current_setting('transaction_read_only')::bool AS "isReadOnly",
   coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AS "mayCreate",
   ${buildFirstTableSubquery("has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(oid, 'INSERT')")} AS writable,
   ${buildFirstTableSubquery('relowner = quote_ident(current_user)::regrole')} AS own,
@@ -142,6 +143,8 @@ async function runSession(
     // Only a server that should accept writes, i.e. a primary, gets a test write.
     if (acceptsWrites) {
       const { rows } = await query(rightsQuery, padding);
+      // A test write would put an error into the log of a standby, which is tried while no primary is known.
+      if (rows[0]?.['isStandby'] === true) throw new LabError('source/unreadable', 'server is in hot standby mode');
       for (const statement of buildProbeStatements(v.parse(rightsSchema, rows[0]))) await query(statement);
     } else {
       await query('SELECT $1::text', padding);

@@ -27,20 +27,25 @@ export interface RefusalContext {
  * a message of PostgreSQL 17, or by the `reason` of an error that the client has raised itself. An `advice` function
  * gets the match of its pattern.
  */
-export function adviseOnClientError({ node, address, quote, error }: ClientFailure, context: RefusalContext): Advice {
-  const { clients, report, primary } = context;
+export function adviseOnClientError(
+  { node, address, quote, error }: ClientFailure,
+  { clients, report, primary }: Omit<RefusalContext, 'report'> & { readonly report: ServerReport | null },
+): Advice {
+  // A server that locks the observer out has no report.
+  const adviseFromReport = (getAdvice: (context: RefusalContext) => Advice | null) =>
+    (report === null ? null : getAdvice({ clients, report, primary })) ?? adviseUnknownCause();
   // The clients' role and their database have the same name.
   const { name, passwordFile, recreateAdvice = { fix: `The role or the database ${name} does not exist.` } } = clients;
   const adviseSql = (introduction: string, statement: string) =>
     adviseShellCommand(introduction, primary, formatPsqlCommand(statement));
   const knownCauses: readonly KnownCause[] = [
     { pattern: noSpaceError, advice: ({ input: errorText }) => ({ fix: adviseOnNoSpaceError(node, errorText) }) },
-    { pattern: /in a read-only transaction/, advice: () => adviseOnReadOnlyError(context) },
+    { pattern: /in a read-only transaction/, advice: () => adviseFromReport(adviseOnReadOnlyError) },
     {
       pattern: /pg_hba\.conf/,
       advice: () => adviseShellCommand(`Allow ${name} in pg_hba.conf`, node, formatAllowRole(name, name)),
     },
-    { pattern: /^password authentication failed/, advice: () => adviseOnPasswordError(context) },
+    { pattern: /^password authentication failed/, advice: () => adviseFromReport(adviseOnPasswordError) },
     {
       reason: 'no-password',
       advice: () => ({ fix: `Put the password of ${name} into ${passwordFile} on ${quote.node}.` }),
@@ -86,8 +91,13 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
     {
       pattern: /^Connection refused/,
       advice: () =>
-        adviseOnListenAddress(node, { host: address.split(':')[1] ?? '', port: getServerPort(address) }, report) ??
-        adviseUnknownCause(),
+        adviseFromReport((context) =>
+          adviseOnListenAddress(
+            node,
+            { host: address.split(':')[1] ?? '', port: getServerPort(address) },
+            context.report,
+          ),
+        ),
     },
   ];
   return explainError(quote, knownCauses, error.reason);

@@ -3,7 +3,6 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
-import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { createClientAttempt } from './client-attempt.ts';
 import { adviseOnClientError } from './client-causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
@@ -67,12 +66,9 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
       return port === null || port === getServerPort(address) ? undefined : address.replace(/\d+$/, String(port));
     },
     attempt: createClientAttempt(clients),
-    explainFailure: (failure) => {
-      const report = findReport(failure.node);
-      return report === null || primary === null
-        ? adviseUnknownCause()
-        : adviseOnClientError(failure, { clients, report, primary });
-    },
+    // While no primary is known, only a server that might be it is probed.
+    explainFailure: (failure) =>
+      adviseOnClientError(failure, { clients, report: findReport(failure.node), primary: primary ?? failure.node }),
     canRunOn,
   });
   return (database, latestServers, hasPersisted) => {

@@ -1,6 +1,7 @@
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { diagnosesIntervalMs } from './diagnoses.ts';
 import { listForeignServers } from './foreign-data.ts';
 import type { PostgresWarningFacts } from './server-facts.ts';
@@ -48,7 +49,7 @@ export function buildDiagnosisWarnings(
     return {
       code: 'product/diagnosis',
       message: `${database.short} on ${formatList(nodes)} reports: ${text}.`,
-      ...(fix !== undefined && { fix }),
+      ...(fix === undefined ? adviseUnknownCause() : { fix }),
       database: database.id,
       ...(nodes.length === 1 && { node }),
       subjects: nodes,

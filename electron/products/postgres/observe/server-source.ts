@@ -145,7 +145,7 @@ export class PostgresServerSource extends PolledSource {
    */
   override get settled(): boolean {
     const isSearchingStopReason = this.#stopReasonFinder?.result === null;
-    const mayStillRespond = this.#absence === 'unknown' && this.mayBeSlow;
+    const mayStillRespond = this.#absence === 'unknown' && !this.#isLockedOut && this.mayBeSlow;
     return !this.asking && !isSearchingStopReason && !mayStillRespond;
   }
 
