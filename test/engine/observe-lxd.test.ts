@@ -128,6 +128,8 @@ function observation(dialect: LxdDialect): void {
     }
     console.log(`volumes were shown ${delays.join(', ')} ms after the commands ended`);
     expect(delays.filter((ms) => ms < 500).length).toBeGreaterThanOrEqual(6);
+    // A pool that stays pending gets a warning, which later tests do not expect.
+    expect((await inNode('node-1', client, 'storage', 'delete', 'data')).exitCode).toBe(0);
   });
 
   test('shows a new leader within 1 s after LXD lists it, and that the killed daemon does not respond', async () => {

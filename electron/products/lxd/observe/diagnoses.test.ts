@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { buildLxdEvidence } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite, type DqliteCondition } from '../../../../test/fakes/shared/replicas.ts';
-import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { listLxdDiagnoses } from './diagnoses.ts';
 import { buildLxdEntities, groupResultsByTable } from './entities.ts';
@@ -28,11 +27,10 @@ interface Situation {
   readonly listed?: readonly SqlResultRow[];
   readonly statuses?: readonly string[];
   readonly conditions?: readonly DqliteCondition[];
-  readonly entities?: readonly Partial<EntityView>[];
   readonly ageMs?: number;
 }
 
-function diagnose({ listed = [], statuses = [], conditions = ['up', 'up', 'up'], entities, ageMs = 0 }: Situation) {
+function diagnose({ listed = [], statuses = [], conditions = ['up', 'up', 'up'], ageMs = 0 }: Situation) {
   const members = [1, 2, 3].map((n) => ({
     name: `host-${n}`,
     address: `node-${n}`,
@@ -49,7 +47,6 @@ function diagnose({ listed = [], statuses = [], conditions = ['up', 'up', 'up'],
     findNodeByAddress: (address) => address,
     reports: {
       listedWarnings: readListedWarnings(listed),
-      entities: (entities ?? []) as EntityView[],
       offlineThresholdSeconds: 20,
     },
   };
@@ -90,20 +87,6 @@ test('reports a leader that stays Offline, and any unusual status', () => {
 test('attributes stalled heartbeats to a member that is down', () => {
   const situation = { statuses: ['Offline'], conditions: ['up', 'up', 'gone'], ageMs: 40_000 } as const;
   expect(diagnose(situation)).toMatchObject([{ node: 'node-1', waitsFor: ['node-3'] }]);
-});
-
-test('reports objects in a state of error, unless their member is Offline', () => {
-  const entities = [
-    { kind: 'instance', name: 'c1', state: 'Error', on: [{ node: 'node-2', state: null }] },
-    { kind: 'instance', name: 'c2', state: 'Error', on: [{ node: 'node-3', state: null }] },
-    { kind: 'storage pool', name: 'p', state: 'Errored', on: [] },
-    { kind: 'storage pool', name: 'q', state: 'Pending', on: [] },
-  ];
-  const warnings = diagnose({ entities, statuses: ['Online', 'Online', 'Offline'], ageMs: 8000 });
-  expect(warnings.map(({ message }) => message)).toEqual([
-    'Incus gives the instance c1 on node-2 the status Error.',
-    'Incus calls the storage pool p Errored.',
-  ]);
 });
 
 test('shows a network as Unavailable on the member that could not start it', () => {

@@ -1,4 +1,3 @@
-import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -14,15 +13,8 @@ import type { LxdWarningFacts } from './warning-facts.ts';
 /** What LXD or Incus reports about itself, besides its member list. */
 export interface ProductReports {
   readonly listedWarnings: readonly ListedWarning[];
-  readonly entities: readonly EntityView[];
   readonly offlineThresholdSeconds: number;
 }
-
-/** An instance has the status `Error` while its member is Offline, and until it is next polled. */
-const instanceErrorDebounceMs = 8000;
-
-/** A pool or a network is `Errored` while it is being created on the members. */
-const erroredDebounceMs = 5000;
 
 /**
  * Passes on what LXD or Incus itself rates as abnormal, and no other warning covers. Failed operations are left out:
@@ -40,7 +32,6 @@ export function listLxdDiagnoses(facts: LxdWarningFacts, hasPersisted: HasPersis
   return [
     ...listStalledHeartbeats(facts, reports, workingMembers, hasPersisted),
     ...reports.listedWarnings.flatMap((warning) => describeListedWarning(facts, warning, workingMembers)),
-    ...reports.entities.flatMap((entity) => describeEntity(facts, entity, workingMembers, hasPersisted)),
     ...workingMembers.flatMap((member) => describeStatus(facts, member)),
   ];
 }
@@ -116,19 +107,4 @@ function describeListedWarning(
       ...(severity === 'low' && { informational: true }),
     },
   ];
-}
-
-/** Reports an instance with the status Error, and a pool or network whose creation has failed. */
-function describeEntity(
-  { sources: { productName } }: LxdWarningFacts,
-  { kind, name, state, on, command }: EntityView,
-  members: readonly WorkingMember[],
-  hasPersisted: HasPersisted,
-): readonly Warning[] {
-  const node = members.find((member) => member.node === on[0]?.node && member.status !== 'Offline')?.node;
-  const warning = { code: 'product/diagnosis', fix: `See \`${command}\`.`, subjects: [name] } as const;
-  if (state === 'Error' && node !== undefined && hasPersisted(`${kind} ${name}`, instanceErrorDebounceMs))
-    return [{ ...warning, message: `${productName} gives the ${kind} ${name} on ${node} the status Error.`, node }];
-  if (state !== 'Errored' || !hasPersisted(`${kind} ${name}`, erroredDebounceMs)) return [];
-  return [{ ...warning, message: `${productName} calls the ${kind} ${name} Errored.`, informational: true }];
 }

@@ -207,8 +207,7 @@ class LxdWatch implements ProductWatch {
     const evidence = this.#collectEvidence(servers);
     const { leader } = getQuorum(assessment.reportedDatabase);
     const probeResult = this.#applyProbes(assessment.database, evidence, leader);
-    const entities = this.#buildEntities(servers);
-    const warnings = this.#buildWarnings(servers, assessment, { evidence, entities }, hasPersisted);
+    const warnings = this.#buildWarnings(servers, assessment, evidence, hasPersisted);
     const tables = this.#cluster.globalDatabaseQuery.value?.rows ?? null;
     const servingNodes = listServingNodes(servers);
     const { serviceName } = this.productLayout;
@@ -217,7 +216,7 @@ class LxdWatch implements ProductWatch {
       databases: [markEmptyStarts(probeResult.database, this.#collectEvidenceOfAllNodes(servers))],
       members: this.#buildMemberViews(servers, assessment),
       zones: this.#zoneMemory.zones,
-      entities,
+      entities: this.#buildEntities(servers),
       services: new Map(servingNodes.map((node) => [node, [serviceName]])),
       versions: new Map(servingNodes.map((node) => [node, { [serviceName]: this.#daemons.get(node)?.version }])),
       answers: new Map(servers.map(({ node, api }) => [node.node, api] as const)),
@@ -263,7 +262,7 @@ class LxdWatch implements ProductWatch {
   #buildWarnings(
     servers: readonly LxdServer[],
     { reportedDatabase, impairments, upgrade }: ClusterAssessment,
-    { evidence, entities }: { readonly evidence: ClusterEvidence; readonly entities: EntitiesView | null },
+    evidence: ClusterEvidence,
     hasPersisted: HasPersisted,
   ): readonly Warning[] {
     const { memberListQuery, globalDatabaseQuery } = this.#cluster;
@@ -291,7 +290,6 @@ class LxdWatch implements ProductWatch {
         ...(contents !== null && {
           reports: {
             listedWarnings: contents.listedWarnings,
-            entities: entities?.entities ?? [],
             offlineThresholdSeconds: Number(readClusterConfig(contents.rows.config)['cluster.offline_threshold']),
           },
         }),
