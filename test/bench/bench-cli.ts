@@ -1,16 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { cli, quorate, timed } from './commands.ts';
-import { compare, comparison, format, roundsOr, spread, type Result } from './measure.ts';
+import { compare, comparison, roundsOr, type Result } from './measure.ts';
+import { compareWithOtherVersion } from './other-version.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { openSubject, type Subject } from './subject.ts';
 import { checksOf, execInAll, inspectChecks, lookByHand, ownChecks } from './reference-look.ts';
 
 const lab = 'bench-cli';
-/** The path of another version's `dist/cli.js`. If set, that version is measured in the same rounds. */
-const otherCliPath = process.env['QUORATE_BENCH_OTHER'];
 
 const commands = [
   { words: ['--version'], bar: 3 },
@@ -31,7 +27,13 @@ export async function benchCli(): Promise<Result[]> {
       subject: () => timed(() => quorate('inspect', lab)),
       reference: () => timed(() => lookByHand([[lab, checksOf(ownChecks['ovn-raft'])]])),
     });
-    return [...commands.map(({ words, bar }) => measure(words, bar)), withChecks, ...(await againstAllChecks())];
+    const results = [
+      ...commands.map(({ words, bar }) => measure(words, bar)),
+      withChecks,
+      ...(await againstAllChecks()),
+    ];
+    for (const { words } of commands) results.push(...(await compareWithOtherVersion(words, roundsOr(10))));
+    return results;
   } finally {
     await withBackend((subject) => subject.cleanUp(lab));
   }
@@ -59,34 +61,21 @@ async function withBackend(work: (subject: Subject) => Promise<unknown>): Promis
 }
 
 function measure(words: readonly string[], bar: number): Result {
-  // In one cache folder, each version would replace the compiled code of the other.
-  const otherCache = mkdtempSync(join(tmpdir(), 'quorate-bench-'));
-  const runs = [
-    () => runTime(['-e', '0']),
-    () => runTime([cli, ...words]),
-    ...(otherCliPath === undefined ? [] : [() => runTime([otherCliPath, ...words], { XDG_CACHE_HOME: otherCache })]),
-  ];
-  const turns = runs.map((run) => ({ run, samples: [] as number[] }));
-  try {
-    for (let round = 0; round <= roundsOr(10); round++)
-      for (const { run, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(run());
-  } finally {
-    rmSync(otherCache, { recursive: true });
-  }
+  const turns = [
+    ['-e', '0'],
+    [cli, ...words],
+  ].map((line) => ({ line, samples: [] as number[] }));
+  for (let round = 0; round <= roundsOr(10); round++)
+    for (const { line, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(runTime(line));
   // The first round fills the caches.
-  const [bare = [], ours = [], theirs] = turns.map(({ samples }) => samples.slice(1));
-  const result = comparison({ name: `quorate ${words[0]}`, unit: 'ms', bar }, ours, bare);
-  if (theirs === undefined) return result;
-  const beyond = (samples: readonly number[]) => spread(samples).median - result.reference.median;
-  const share = `${format(beyond(ours) / beyond(theirs))} of the other version's ${format(beyond(theirs))} ms`;
-  return { ...result, where: [`${format(beyond(ours))} ms beyond Node's start, ${share}`] };
+  const [bare = [], ours = []] = turns.map(({ samples }) => samples.slice(1));
+  return comparison({ name: `quorate ${words[0]}`, unit: 'ms', bar }, ours, bare);
 }
 
 /** Runs Node with these arguments and returns the elapsed milliseconds. @throws if Node exits with a non-zero status */
-function runTime(line: readonly string[], variables: NodeJS.ProcessEnv = {}): number {
-  const env = { ...plainEnvironment, ...variables };
+function runTime(line: readonly string[]): number {
   const begun = performance.now();
-  const { status, stderr } = spawnSync(process.execPath, line, { env, timeout: 60_000 });
+  const { status, stderr } = spawnSync(process.execPath, line, { env: plainEnvironment, timeout: 60_000 });
   if (status !== 0) throw new Error(`node ${line.join(' ')} ended with ${status}: ${String(stderr)}`);
   return performance.now() - begun;
 }

@@ -4,6 +4,7 @@ import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { cli, quorate, timed } from './commands.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
+import { compareWithOtherVersion } from './other-version.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { checksOf, lookByHand, ownChecks } from './reference-look.ts';
 
@@ -32,6 +33,7 @@ export async function benchList(): Promise<Result[]> {
     const whole = [
       await against('list of five labs', () => ['true']),
       await against("the same, against the products' own commands", checksOf),
+      ...(await compareWithOtherVersion(['list'], rounds)),
     ];
     const samples: number[] = [];
     while (samples.length < rounds) samples.push(await measureTimeToFirstName());

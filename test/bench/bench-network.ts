@@ -7,6 +7,7 @@ import { startBenchServer } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, comparison, format, line, roundsOr, spread, type Result } from './measure.ts';
+import { otherCliPath } from './other-version.ts';
 import { openPage } from './open-page.ts';
 import { openSubject, type Subject } from './subject.ts';
 
@@ -16,8 +17,6 @@ const smallLab = 'bench-network-small';
 const viewport = { width: 1440, height: 900 };
 /** Milliseconds for a command, and for a layout. */
 const timeout = 120_000;
-/** The `dist/cli.js` of another version, with which the start of the Cluster view is compared. */
-const other = process.env['QUORATE_BENCH_OTHER'];
 
 /** The timestamps that the page records for each graph layout, in milliseconds since the epoch. */
 interface LayoutTimestamps {
@@ -55,7 +54,7 @@ export async function benchNetwork(): Promise<Result[]> {
     const small = await deployed(smallLab);
     await addProjects(small, 1);
     const scene = await deployed(lab);
-    const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
+    const start = otherCliPath === undefined ? [] : [await startAgainst(scene, dirname(otherCliPath))];
     const least = await measureAtSize(scene, 1, async () => []);
     const large = await measureAtSize(scene, 10, measureChangeAndGestures);
     // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports. A paused northd

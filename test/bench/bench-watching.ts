@@ -7,6 +7,7 @@ import { usage } from './bench-backend.ts';
 import { untilIdle } from './idle-machine.ts';
 import { limit, type Result } from './measure.ts';
 import { usageOver } from './node-usage.ts';
+import { otherCliPath } from './other-version.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { openSubject, type Subject } from './subject.ts';
 import { waitForAll } from '../../electron/lib/wait-for-all.ts';
@@ -28,14 +29,13 @@ const labOf = (kind: string, side: (typeof sides)[number]) => `bench-${side}-${k
  * results if that variable is unset.
  */
 export async function benchWatching(): Promise<Result[]> {
-  const other = process.env['QUORATE_BENCH_OTHER'];
-  if (other === undefined) return [];
+  if (otherCliPath === undefined) return [];
   const subject = await openSubject();
   try {
     for (const recipe of kinds)
       await waitForAll(sides.map((side) => subject.deploy({ recipe, name: labOf(recipe, side) })));
     await untilIdle();
-    const cliBySide = { ours: join(import.meta.dirname, 'cli.js'), theirs: other };
+    const cliBySide = { ours: join(import.meta.dirname, 'cli.js'), theirs: otherCliPath };
     const [ours = [], theirs = []] = await Promise.all(
       sides.map((side) => Promise.all(kinds.map((kind) => costOf(subject, cliBySide[side], labOf(kind, side))))),
     );
