@@ -8,13 +8,7 @@ import { listVanishedMembers } from './causes.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { findLoggedError } from './evidence.ts';
 import type { ListedWarning } from './listed-warnings.ts';
-import type { LxdWarningFacts } from './warning-facts.ts';
-
-/** What LXD or Incus reports about itself, besides its member list. */
-export interface ProductReports {
-  readonly listedWarnings: readonly ListedWarning[];
-  readonly offlineThresholdSeconds: number;
-}
+import type { LxdWarningFacts, ProductReports } from './warning-facts.ts';
 
 /**
  * Passes on what LXD or Incus itself rates as abnormal, and no other warning covers. Failed operations are left out:

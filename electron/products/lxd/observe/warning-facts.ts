@@ -3,11 +3,17 @@ import type { Impairment } from '../../../../shared/model/replica.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import type { ClusterEvidence } from './evidence.ts';
 import type { ClusterMember } from './cluster-members.ts';
-import type { ProductReports } from './diagnoses.ts';
+import type { ListedWarning } from './listed-warnings.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 import type { LxdSources } from './sources.ts';
 import type { SqlResultRow } from './sql-results.ts';
+
+/** What LXD or Incus reports about itself, besides its member list. */
+export interface ProductReports {
+  readonly listedWarnings: readonly ListedWarning[];
+  readonly offlineThresholdSeconds: number;
+}
 
 /** What is known about an LXD or Incus lab when its warnings are built. */
 export interface LxdWarningFacts {
