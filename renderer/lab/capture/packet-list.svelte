@@ -83,7 +83,7 @@
 
 <style>
   [role='table'] {
-    min-width: calc(84ch + 2 * var(--name));
+    min-width: calc(76ch + 2 * var(--name));
     color: var(--term-ink);
     font: 12px/20px var(--mono);
   }
