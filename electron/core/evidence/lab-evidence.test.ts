@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, createReadStream, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, createReadStream, existsSync, mkdtempSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -12,6 +12,7 @@ import { readStreamTail } from '../../lib/file-end.ts';
 import { adviseUnknownCause } from '../recipes/causes.ts';
 import type { LogFile } from '../recipes/log-file.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { baselineTimePath } from './changes/baseline-file.ts';
 import { LabEvidence } from './lab-evidence.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
@@ -46,6 +47,7 @@ interface Situation {
   readonly joinedSecondsAgo?: Readonly<Record<string, number>>;
   readonly hasBaseline?: boolean;
   readonly changedSecondsAgo?: number;
+  readonly onCopy?: () => void;
 }
 
 /** Returns the view that a new process shows of a lab whose nodes have their logs in `folder`. */
@@ -54,19 +56,20 @@ async function inspect(situation: Situation = {}): Promise<LabView> {
   const engine: Pick<NodeAccess, 'exec' | 'copyFrom' | 'copyTailFrom'> = {
     exec: (id, [program = '', ...words]) => {
       const path = join(folder, id);
-      const localWords = words.map((word) => word.replace(log.path, path));
+      const localWords = words.map((word) => word.replace(log.path, path).replace(baselineTimePath, `${path}.time`));
       const { status, stdout, stderr } = spawnSync(program, localWords, { encoding: 'utf8' });
       return Promise.resolve({
         exitCode: status ?? 1,
-        stdout: stdout.replace(path, log.path),
+        stdout: stdout.replace(`${path}.time`, baselineTimePath).replace(path, log.path),
         stderr,
         timedOut: false,
       });
     },
-    copyFrom: (id) =>
-      Promise.resolve(
-        hasBaseline ? Buffer.from(String(now - (situation.joinedSecondsAgo?.[id] ?? deployedSecondsAgo) * 1000)) : null,
-      ),
+    copyFrom: (id) => {
+      situation.onCopy?.();
+      const deployedAt = now - (situation.joinedSecondsAgo?.[id] ?? deployedSecondsAgo) * 1000;
+      return Promise.resolve(hasBaseline ? Buffer.from(String(deployedAt)) : null);
+    },
     copyTailFrom: async (id, _path, maxBytes) =>
       existsSync(join(folder, id)) ? readStreamTail(createReadStream(join(folder, id)), maxBytes) : null,
   };
@@ -334,4 +337,15 @@ describe('a healthy lab', () => {
     expect(await listQuotes({ changedSecondsAgo: 1 })).toEqual([]);
     expect(await listQuotes({ hasBaseline: false })).toEqual([]);
   });
+});
+
+it('does not read the baseline of a healthy lab whose only errors are from its deploy', async () => {
+  write('node-2', 'ERROR: no leader yet', 70);
+  write('node-2', 'all is well', 5);
+  const timePath = join(folder, 'node-2.time');
+  appendFileSync(timePath, '');
+  utimesSync(timePath, new Date(now - 60_000), new Date(now - 60_000));
+  const onCopy = vi.fn();
+  expect(listTexts(await inspect({ joinedSecondsAgo: { 'node-2': 60 }, onCopy }))).toEqual([]);
+  expect(onCopy).not.toHaveBeenCalled();
 });

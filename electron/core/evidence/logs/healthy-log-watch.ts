@@ -112,7 +112,10 @@ export class HealthyLogWatch {
     }));
     // The baseline and the history are only read if they matter.
     const mayBeNew = (kind: KindTally) =>
-      isRecentError(kind, now) && kind.latestLine.at > this.#disturbedAt && logs.isNew(kind);
+      isRecentError(kind, now) &&
+      kind.latestLine.at > this.#disturbedAt &&
+      !logs.isFromDeploy(kind.latestLine) &&
+      logs.isNew(kind);
     const suspects = lab.filter(({ kinds }) => kinds.some(mayBeNew));
     if (suspects.length === 0) return { ...nothing, partByNode };
     const [lastChangeAt, deployTimes] = await Promise.all([

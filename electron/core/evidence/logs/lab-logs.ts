@@ -1,3 +1,4 @@
+import type { LogLine } from '../../../../shared/model/logs.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
@@ -88,6 +89,11 @@ export class LabLogs {
   /** Lists the kinds that a node has logged, as far as it was polled. */
   listKinds(node: string): readonly KindTally[] {
     return this.#logsByNode.get(node)?.tallies.list() ?? [];
+  }
+
+  /** Whether a line is from a node's deploy, as far as the node's last poll can tell. */
+  isFromDeploy({ node, at }: LogLine): boolean {
+    return at <= (this.#logsByNode.get(node)?.reader.deployedAt ?? 0);
   }
 
   hasLogged(node: string, key: string): boolean {

@@ -34,6 +34,8 @@ export class NodeLogReader {
    * once for each stop.
    */
   #lastStoppedRead: { readonly stopKey: string; readonly notes: readonly LogNote[] } | null = null;
+  /** When the node's deploy ended, as of the last poll. Zero if that is not known. */
+  deployedAt: Millis = 0;
 
   /** @param maxBytesPerFile the most that one poll reads of each file, from its end */
   constructor(
@@ -65,8 +67,9 @@ export class NodeLogReader {
         ? listLogsOfRunningNode(this.engine, node, this.logs, signal)
         : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
-      const isDue = ({ changedAt, deployedAt = 0 }: NodeLogFile) =>
-        changedSince === undefined || changedAt >= Math.max(changedSince, deployedAt);
+      this.deployedAt = files[0]?.deployedAt ?? 0;
+      const isDue = ({ changedAt }: NodeLogFile) =>
+        changedSince === undefined || changedAt >= Math.max(changedSince, this.deployedAt);
       for (const file of files.filter(isDue)) {
         const fileResult = await this.#readNewLines(node, file).catch((thrown: unknown) =>
           addFailureNote(file.log.path, thrown),
