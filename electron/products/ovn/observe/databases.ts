@@ -188,9 +188,8 @@ export class OvnDatabases implements ObserverPart {
   reactToChange(): void {
     for (const one of this.#replicationWatches) one.invalidateView();
     for (const { tablesWatch, replicationWatch } of this.#contentMonitors) {
-      const { replicas } = replicationWatch.getView();
-      if (replicas.some(({ node, foreign }) => foreign === true && node === tablesWatch.node))
-        tablesWatch.discardSource();
+      const foreignNodes = replicationWatch instanceof RaftDatabaseWatch ? replicationWatch.foreignNodes : [];
+      if (foreignNodes.some((node) => node === tablesWatch.node)) tablesWatch.discardSource();
       tablesWatch.selectSource(this.lab.nodes.preferConnected<Server>(replicationWatch.readableSources));
     }
   }

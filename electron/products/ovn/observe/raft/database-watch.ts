@@ -97,8 +97,18 @@ export class RaftDatabaseWatch {
 
   /** The servers from which the contents may be read: all but those of another cluster. */
   get readableSources(): readonly DatabaseSource[] {
-    const foreignReplicas = this.getView().replicas.filter(({ foreign }) => foreign === true);
-    return this.sources.filter((source) => foreignReplicas.every(({ node }) => node !== source.node));
+    const { foreignNodes } = this;
+    return this.sources.filter(({ node }) => !foreignNodes.includes(node));
+  }
+
+  /** The nodes whose servers belong to another cluster. */
+  get foreignNodes(): readonly string[] {
+    // This is asked after every response of a node, so it only builds the view if the servers' cluster ids differ.
+    const clusterIds = new Set(
+      this.sources.flatMap(({ row, status }) => (row === null ? [] : [status?.clusterId ?? row.clusterId])),
+    );
+    if (clusterIds.size <= 1 && !clusterIds.has(null)) return [];
+    return this.getView().replicas.flatMap(({ node, foreign }) => (foreign === true ? [node] : []));
   }
 
   /** Sets the nodes whose servers are observed. */
