@@ -69,6 +69,7 @@ export class LabObservers {
    * The poll for open runs of other processes. It is null during a run of this backend, which checks for them itself.
    */
   openRunWatch: OpenRunWatch | null = null;
+  #hasFirstResponses = false;
 
   constructor(
     private readonly dependencies: LabObserverDependencies,
@@ -108,6 +109,11 @@ export class LabObservers {
             now,
           });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
+  }
+
+  /** False until the product's observer has first settled. Before that, each server seems to be down. */
+  get hasFirstResponses(): boolean {
+    return (this.#hasFirstResponses ||= this.productObserver.isSettled());
   }
 
   /** Whether every source has responded or timed out. */

@@ -203,3 +203,14 @@ test('does not slow down the views of a screen during an initial poll', async ()
   await vi.advanceTimersByTimeAsync(5000);
   await looked;
 });
+
+test('reads the files of absent servers only once the observer has its first responses', async () => {
+  await lab.labs.listSummaries();
+  lab.script.settled = false;
+  lab.script.update({ databases: [cluster(['up', 'silent'])] });
+  lab.watch();
+  expect(lab.script.readNodes).toEqual([]);
+  lab.script.settled = true;
+  lab.script.update({});
+  await vi.waitFor(() => expect(lab.script.readNodes).toContain('node-2'));
+});

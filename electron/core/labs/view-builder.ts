@@ -133,10 +133,12 @@ export class LabViewBuilder {
     const observations = observers?.productObserver.current() ?? null;
     if (observations === null) return null;
     const { databases, warnings } = this.#quotes.stabilise(observations, this.dependencies.now());
-    const withRoles = observers?.startRoles?.withStartRoles(databases, this.resources.listing.nodes) ?? databases;
+    // The engine needs more time to copy a file than a server needs to respond.
+    const { startRoles, storedMemberships } = observers?.hasFirstResponses === true ? observers : {};
+    const withRoles = startRoles?.withStartRoles(databases, this.resources.listing.nodes) ?? databases;
     // A run offers no repairs, and its guard reads the files itself. Reading them here would disturb a drill.
     const nodes = runId === null ? this.resources.listing.nodes : null;
-    const withStored = observers?.storedMemberships?.withStored(withRoles, nodes) ?? withRoles;
+    const withStored = storedMemberships?.withStored(withRoles, nodes) ?? withRoles;
     return {
       ...observations,
       warnings,

@@ -17,6 +17,8 @@ class ScriptedRecipe {
   settled = true;
   awaitsWarnings = false;
   context: ObserveContext | null = null;
+  /** The nodes whose stored membership was read. */
+  readonly readNodes: string[] = [];
   observations: Observations = {
     databases: [],
     members: [],
@@ -46,6 +48,10 @@ class ScriptedRecipe {
     planDeploy: () => [],
     planAddMember: () => [],
     planRemoveMember: () => [],
+    readStoredMembership: (_operator, { replica }) => {
+      this.readNodes.push(replica.node);
+      return Promise.resolve('unreadable');
+    },
     observe: (context) => {
       this.open++;
       this.context = context;
