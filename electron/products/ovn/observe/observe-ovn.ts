@@ -347,9 +347,7 @@ class OvnWatch implements ProductWatch {
           ? { clients: [], warning: buildUnresolvedNotice(node, view, remotes) }
           : paths &&
             checkClientRemotes(request.name, view, { node, databaseId: id, paths, runningNodes, completeRemotes });
-      // The settings are updated a moment after a member is added or removed. So the warning has the delay of the kind
-      // `absent`, for something that is missing but may be about to appear.
-      return finding !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [finding] : [];
+      return finding !== null && isDue(`${node} ${id}`, 'setting', [{ since, timeoutFactor }]) ? [finding] : [];
     });
   }
 

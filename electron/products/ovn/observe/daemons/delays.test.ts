@@ -40,3 +40,19 @@ test('supposes that a problem is due once it has lasted for a moment, beside tho
     [['certain', 'slow'], []],
   ]);
 });
+
+test('an observer that starts just after its node waits for a setting, and suspects other problems at once', () => {
+  let now = 100_000;
+  const delays = new FaultDelays({ now: () => now, getSettledMs: () => now - 99_900, reportChange: () => {} });
+  const nodes = [{ since: 95_000, timeoutFactor: 1 }];
+  const check = (isDue: IsDue) => (['setting', 'absent'] as const).filter((kind) => isDue(kind, kind, nodes));
+  const results = [0, 3000].map((ms) => {
+    now += ms;
+    return [delays.runRound(check), delays.suppose(check), delays.waiting];
+  });
+  delays.close();
+  expect(results).toEqual([
+    [[], ['absent'], true],
+    [['setting'], ['setting', 'absent'], false],
+  ]);
+});

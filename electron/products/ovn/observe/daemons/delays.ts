@@ -21,6 +21,8 @@ const debounceMs = {
   ended: { preexisting: 0, newlyAppeared: 2000 },
   /** Something is missing that may be about to appear, e.g. a daemon that has not started. */
   absent: { preexisting: 3000, newlyAppeared: 15_000 },
+  /** A setting that is incomplete. No startup explains that, but settings follow a change of members a moment later. */
+  setting: { preexisting: 3000, newlyAppeared: 15_000 },
   /** A daemon that has failed to respond in time. */
   busy: { preexisting: 4000, newlyAppeared: 25_000 },
   /**
@@ -42,6 +44,12 @@ const debounceMs = {
 };
 
 type ProblemKind = keyof typeof debounceMs;
+
+/**
+ * When a problem appeared. `startup` is a problem that the observer found at its start, while a node was starting. It
+ * has the delay of a new problem, for which `quorate inspect` does not wait, so it is suspected at once.
+ */
+type Origin = 'preexisting' | 'startup' | 'new';
 
 /**
  * How long a backlog (work that a daemon has not processed) is remembered while it cannot be observed, as during an
@@ -72,7 +80,7 @@ export type IsDue = (key: string, kind: ProblemKind, nodes: readonly TimedNode[]
 export class FaultDelays {
   readonly #observerStartedAt: Millis;
   readonly #debouncer: ProblemDebouncer;
-  #isPreexistingByKey = new Map<string, boolean>();
+  #originByKey = new Map<string, Origin>();
   /**
    * When each due backlog was last seen. The key includes the start times of its nodes, so a restart makes it a new
    * backlog.
@@ -102,8 +110,8 @@ export class FaultDelays {
    */
   runRound<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
-    const wasPreexistingByKey = this.#isPreexistingByKey;
-    this.#isPreexistingByKey = new Map();
+    const formerOriginByKey = this.#originByKey;
+    this.#originByKey = new Map();
     this.#dueKeys = new Set();
     this.#isWarningImminent = false;
     this.#forgetLongHiddenBacklogs(now);
@@ -117,8 +125,9 @@ export class FaultDelays {
           return true;
         }
         // This is decided when a problem first appears, and then carried over to later rounds.
-        const isPreexisting = wasPreexistingByKey.get(key) ?? this.#countsAsPreexisting(kind, nodes);
-        this.#isPreexistingByKey.set(key, isPreexisting);
+        const origin = formerOriginByKey.get(key) ?? this.#findOrigin(kind, nodes);
+        this.#originByKey.set(key, origin);
+        const isPreexisting = origin === 'preexisting';
         const delayMs = isPreexisting ? debounceMs[kind].preexisting : getNewProblemDelayMs(kind, nodes, now);
         const isProblemDue = hasPersisted(key, delayMs * getTimeoutFactor(nodes));
         if (!isProblemDue && isPreexisting) this.#isWarningImminent = true;
@@ -134,8 +143,12 @@ export class FaultDelays {
    * nothing if there were none. It records nothing.
    */
   suppose<T>(check: (isDue: IsDue) => readonly T[]): readonly T[] {
-    if (!this.#debouncer.hasSuspects) return [];
-    return check((key) => this.#dueKeys.has(key) || this.#debouncer.isSuspected(key, suspicionMs));
+    const isFromStartup = (key: string) => this.#originByKey.get(key) === 'startup';
+    const isPending = (key: string) => isFromStartup(key) && !this.#dueKeys.has(key);
+    if (!this.#debouncer.hasSuspects && ![...this.#originByKey.keys()].some(isPending)) return [];
+    return check(
+      (key) => this.#dueKeys.has(key) || isFromStartup(key) || this.#debouncer.isSuspected(key, suspicionMs),
+    );
   }
 
   #forgetLongHiddenBacklogs(now: Millis): void {
@@ -145,14 +158,10 @@ export class FaultDelays {
     }
   }
 
-  /**
-   * Whether a problem that appears now is preexisting: the observer has only just begun, and did not begin during a
-   * node's startup that could explain the problem.
-   */
-  #countsAsPreexisting(kind: ProblemKind, nodes: readonly TimedNode[]): boolean {
-    if (mayBeCausedByStartup(kind, nodes, this.#observerStartedAt)) return false;
+  #findOrigin(kind: ProblemKind, nodes: readonly TimedNode[]): Origin {
     const msSinceAllSourcesResponded = this.lab.getSettledMs();
-    return msSinceAllSourcesResponded < initialPollMs * getTimeoutFactor(nodes);
+    if (msSinceAllSourcesResponded >= initialPollMs * getTimeoutFactor(nodes)) return 'new';
+    return mayBeCausedByStartup(kind, nodes, this.#observerStartedAt) ? 'startup' : 'preexisting';
   }
 }
 
@@ -164,7 +173,7 @@ function getNewProblemDelayMs(kind: ProblemKind, nodes: readonly TimedNode[], no
 
 /** Whether one of the nodes was still starting at this time, and the problem is of a kind that a startup can cause. */
 function mayBeCausedByStartup(kind: ProblemKind, nodes: readonly TimedNode[], at: Millis): boolean {
-  if (kind === 'certain' || kind === 'ended' || kind === 'narrow') return false;
+  if (kind === 'certain' || kind === 'ended' || kind === 'narrow' || kind === 'setting') return false;
   const startupMs = nodeStartupMs * getTimeoutFactor(nodes);
   return !nodes.every(({ since }) => at - (since ?? 0) >= startupMs);
 }
