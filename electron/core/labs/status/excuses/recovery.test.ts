@@ -132,6 +132,17 @@ it('keeps a lab complete while a returned node does not look like a member yet, 
   expect(at(61_000).state).toBe('incomplete');
 });
 
+it('takes another node for a member while returned servers omit it, until there is a warning about that', () => {
+  const explain = (warnings: readonly Warning[]) => {
+    const view = viewAt(5000, warnings, { since: start });
+    const nodes = view.nodes.map((node) => (node.name === 'node-1' ? { ...node, outside: true as const } : node));
+    const shown = afterKill().explainWarnings({ ...view, nodes, state: 'incomplete' });
+    return [shown.state, shown.nodes[0]?.outside];
+  };
+  expect(explain([])).toEqual(['complete', undefined]);
+  expect(explain([{ code: 'node/not-a-member', message: '', node: 'node-1' }])).toEqual(['incomplete', true]);
+});
+
 it('does not take a lab for recovered while a warning may still follow', () => {
   const nodes = afterKill();
   nodes.explainWarnings(viewAt(2000, [], { since: start }, healthy), false);

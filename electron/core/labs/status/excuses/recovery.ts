@@ -72,8 +72,7 @@ export class Recovery {
     return {
       nodes,
       announce: (shown) => ({
-        ...shown,
-        state: isOnlyIncompleteBy(shown, nodes) ? this.#stateBefore : shown.state,
+        ...(isOnlyIncompleteBy(shown, nodes) ? withState(shown, this.#stateBefore) : shown),
         recovering: active.map(({ node, from, since, until }) => ({ node, from, since, until })),
       }),
       explains: (warning, isCausedByNodes) =>
@@ -148,12 +147,24 @@ function worksInDegradedLab({ nodes, databases, warnings }: LabView, node: strin
   );
 }
 
-/** Whether a lab is only `incomplete` because these nodes do not look like finished members. */
+/**
+ * Whether a lab is only `incomplete` because of these nodes. They may not look like finished members yet. While their
+ * servers replay their logs, they may also report an old list of members, which is too brief for a warning.
+ */
 function isOnlyIncompleteBy({ state, nodes, warnings }: LabView, names: readonly string[]): boolean {
   const lacking = nodes.filter((node) => node.outside === true || node.unfinished === true || node.state === 'created');
+  const isExplained = ({ name, state: nodeState }: NodeView) =>
+    names.includes(name) || (nodeState === 'running' && warnings.every(({ node }) => node !== name));
   const hasOtherReason = warnings.some(({ code }) => code === 'proof/interrupted' || code === 'member/no-container');
-  return state === 'incomplete' && !hasOtherReason && lacking.every(({ name }) => names.includes(name));
+  return state === 'incomplete' && !hasOtherReason && lacking.every(isExplained);
 }
+
+/** Returns a view with this state. In a complete lab, no node is outside the cluster. */
+const withState = (view: LabView, state: LabState): LabView => ({
+  ...view,
+  state,
+  nodes: state === 'complete' ? view.nodes.map((node) => omitKeys(node, 'outside')) : view.nodes,
+});
 
 /** @param view null unless the warning is about the very node that has come back */
 function adviseWaiting(warning: Warning, cause: RecoveryCause, view: LabView | null): Warning {
