@@ -33,7 +33,8 @@ export function suggestSettingsRepair(context: ChassisContext, node: string, bro
   ];
   const [first, second] = wrongSettings;
   if (first === undefined) return null;
-  const describe = ({ key }: WrongSetting) => `${key} is ${settings.get(key) ?? 'not set'}`;
+  const describe = ({ key }: WrongSetting) =>
+    `${key} is ${settings.get(key) === '' ? 'empty' : (settings.get(key) ?? 'not set')}`;
   const instruction =
     second === undefined
       ? `Its ${describe(first)}, but ${first.reason}. Set it`
