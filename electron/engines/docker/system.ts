@@ -1,3 +1,5 @@
+import { compareNames } from '../../../shared/text/name-order.ts';
+
 /** How a Docker or Podman engine is installed, and on what. It decides which fix applies to a problem. */
 export interface EngineSystem {
   readonly kind: 'docker' | 'podman';
@@ -29,7 +31,7 @@ export interface SystemFix {
 /** Whether a version such as `5.15.0-91-generic` is older than another. False if it does not begin with a number. */
 export function isOlderVersion(version: string, minimum: string): boolean {
   const numbers = /^\d+(\.\d+)*/.exec(version)?.[0];
-  return numbers !== undefined && numbers.localeCompare(minimum, 'en', { numeric: true }) < 0;
+  return numbers !== undefined && compareNames(numbers, minimum) < 0;
 }
 
 /** Whether the engine runs on the kernel of the Windows Subsystem for Linux, as Docker Desktop on Windows does. */
