@@ -14,15 +14,23 @@
 # STORE/files is a sequence of strings, each after its length as 32 bits: the format's name, the roots, the time in
 # seconds, and then the fields of each entry. The roots are stored so that a later version compares the same folders.
 
+# Each `quorate inspect` runs this in every node. The modules `warnings`, `constant` and `Errno` would add a fifth.
 use strict;
-use warnings;
 use Fcntl qw(:mode O_RDONLY O_NOFOLLOW O_NONBLOCK);
 
 $0 = 'quorate-baseline';
 
-use constant { NO_BASELINE => 3, DAMAGED_BASELINE => 4 };
-use constant { MAX_FILE_BYTES => 128 << 10, MAX_STORED_BYTES => 8 << 20, MAX_DIFF_BYTES => 2 << 20, MAX_DIFFS => 50 };
-use constant { MAX_ENTRIES_PER_ROOT => 5000, MAX_DATA_DEPTH => 3, MAX_SETTINGS_DEPTH => 2 };
+sub ENOENT ()               { 2 }
+sub EACCES ()               { 13 }
+sub NO_BASELINE ()          { 3 }
+sub DAMAGED_BASELINE ()     { 4 }
+sub MAX_FILE_BYTES ()       { 128 << 10 }
+sub MAX_STORED_BYTES ()     { 8 << 20 }
+sub MAX_DIFF_BYTES ()       { 2 << 20 }
+sub MAX_DIFFS ()            { 50 }
+sub MAX_ENTRIES_PER_ROOT () { 5000 }
+sub MAX_DATA_DEPTH ()       { 3 }
+sub MAX_SETTINGS_DEPTH ()   { 2 }
 
 my $format = 'quorate-baseline-1';
 # `state` is `listed` for a folder whose entries are known, `read` for a file whose content is, or `unreadable`.
@@ -50,7 +58,7 @@ sub get_type {
 sub retry_as {
   my ($uid, $function) = @_;
   my $result = $function->();
-  return $result if defined $result || !$!{EACCES} || $> != 0;
+  return $result if defined $result || $! != EACCES || $> != 0;
   my $error;
   {
     local $> = $uid;
@@ -86,7 +94,7 @@ sub list_folder {
   while (defined(my $name = readdir $folder)) {
     next if $name eq '.' || $name eq '..' || "$path/$name" =~ $ignored;
     my @status = lstat "$path/$name";
-    return undef if !@status && $!{EACCES};
+    return undef if !@status && $! == EACCES;
     $status_by_name{$name} = \@status if @status;
     last if keys %status_by_name > MAX_ENTRIES_PER_ROOT;
   }
@@ -115,7 +123,7 @@ sub walk {
     my ($zone, $root) = split /:/, $_, 2;
     my @status = @{ retry_as(find_owner($root), sub { my @found = stat $root; @found ? \@found : undef }) // [] };
     if (!@status) {
-      $entries{$root} = { path => $root, zone => $zone, state => 'unreadable', type => '' } if $!{EACCES};
+      $entries{$root} = { path => $root, zone => $zone, state => 'unreadable', type => '' } if $! == EACCES;
       next;
     }
     my @queue = ($entries{$root} = create_entry($root, $zone, 0, \@status));
@@ -125,7 +133,7 @@ sub walk {
       my ($path, $depth) = @$entry{qw(path depth)};
       next if $entry->{type} ne 'folder' || $entry->{device} != $status[0] || ($zone eq 'data' && $depth >= MAX_DATA_DEPTH);
       my $children = retry_as($entry->{uid}, sub { list_folder($path) });
-      $entry->{state} = 'unreadable' if !$children && !$!{ENOENT};
+      $entry->{state} = 'unreadable' if !$children && $! != ENOENT;
       next if !$children || keys %$children > $room;
       $room -= keys %$children;
       $entry->{state} = 'listed';
@@ -180,8 +188,7 @@ sub read_baseline {
   exit DAMAGED_BASELINE if !defined $end || $name ne $format || $end ne $format || @strings % @fields;
   my %entries;
   while (my @values = splice @strings, 0, scalar @fields) { @{ $entries{ $values[0] } }{@fields} = @values }
-  my %has_entries = map { get_parent($_) => 1 } keys %entries;
-  return { roots => [split /\0/, $roots], time => $time, entries => \%entries, has_entries => \%has_entries };
+  return { roots => [split /\0/, $roots], time => $time, entries => \%entries };
 }
 
 # Returns all lines of two texts, each after `-`, `+` or a space. diff(1) reads both from pipes.
@@ -214,16 +221,22 @@ sub is_text {
 
 # Whether a configuration file has another content. Files that cannot be read are compared by their size and mtime.
 sub has_other_content {
-  my ($old, $new, $baseline_time) = @_;
+  my ($old, $new) = @_;
   my $looks_same = $old->{size} == $new->{size} && $old->{mtime} == $new->{mtime};
-  # Times have whole seconds, so a file from the baseline's own second could have changed without a new ctime.
-  return 0 if $looks_same && $old->{ctime} == $new->{ctime} && $old->{ctime} < $baseline_time;
   load_content($new);
   return $old->{state} eq 'read' && $new->{state} eq 'read' ? $old->{content} ne $new->{content} : !$looks_same;
 }
 
 sub print_line {
   print join("\t", map { ($_ // '') =~ s/([^ -\$&-~])/sprintf '%%%02X', ord $1/ger } @_), "\n";
+}
+
+# Whether an entry is certainly as it was, like nearly all. Times have whole seconds, so a file from the baseline's own
+# second could have changed without a new ctime.
+sub is_untouched {
+  my ($old, $new, $baseline_time) = @_;
+  my @compared = qw(type mode uid gid size mtime ctime);
+  return $old->{ctime} < $baseline_time && "@$old{@compared}" eq "@$new{@compared}";
 }
 
 # Returns the root that a path belongs to.
@@ -256,13 +269,13 @@ sub has_servers_umask {
 sub differs {
   my ($baseline, $root, $old, $new) = @_;
   my ($path, $zone) = @{ $new // $old }{qw(path zone)};
-  my $had_entries = $baseline->{has_entries}{$path};
+  my $had_entries = sub { ($baseline->{is_parent} //= { map { get_parent($_) => 1 } keys %{ $baseline->{entries} } })->{$path} };
   $new->{mode} = $old->{mode} if $old && $new && has_servers_umask($baseline->{entries}{$root}, $old, $new);
   if ($zone eq 'config') {
-    return $old->{type} ne 'folder' || $had_entries if !$new;
+    return $old->{type} ne 'folder' || $had_entries->() if !$new;
     load_content($new) if !$old || $old->{type} ne 'file';
     $new->{is_edited} =
-      $new->{type} eq 'file' && (!$old || ($old->{type} eq 'file' && has_other_content($old, $new, $baseline->{time})));
+      $new->{type} eq 'file' && (!$old || ($old->{type} eq 'file' && has_other_content($old, $new)));
     return 1 if !$old || $new->{is_edited} || ($new->{type} eq 'link' && $old->{content} ne $new->{content});
   } elsif (!$new) {
     # A server creates and removes its files all the time, but keeps the folders at the top.
@@ -272,7 +285,7 @@ sub differs {
     my $owners = $baseline->{owners}{$root} //=
       { map { $_->{uid} => 1 } grep { index("$_->{path}/", "$root/") == 0 } values %{ $baseline->{entries} } };
     return %$owners && !$owners->{0} && !$owners->{ $new->{uid} };
-  } elsif ($path eq $root && $new->{is_empty} && $had_entries) {
+  } elsif ($path eq $root && $new->{is_empty} && $had_entries->()) {
     $new->{type} = 'empty folder';
   }
   return scalar grep { $old->{$_} ne $new->{$_} } qw(type mode uid gid);
@@ -312,8 +325,10 @@ sub compare {
   my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @{ $baseline->{roots} };
   my @differences;
   for my $path (keys %{ { %$before, %$after } }) {
-    my ($old, $new, $root) = ($before->{$path}, $after->{$path}, find_root(\%is_root, $path));
+    my ($old, $new) = ($before->{$path}, $after->{$path});
     print_line($path, 'unreadable') if $new && $new->{state} eq 'unreadable';
+    next if $old && $new && is_untouched($old, $new, $baseline->{time});
+    my $root = find_root(\%is_root, $path);
     next if grep { $_ && $_->{type} eq '' } $old, $new;
     next if (!$old && !is_absent($before, $path, $root)) || (!$new && !is_absent($after, $path, $root));
     next if !differs($baseline, $root, $old, $new);
