@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import { packageRoot } from '../../lib/package-root.ts';
 
 /** The name of a Perl program in `resources/node-programs/`. */
-export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files' | 'stage-files' | 'baseline';
+export type NodeProgram =
+  | 'agent'
+  | 'relay'
+  | 'pipe'
+  | 'receive-files'
+  | 'send-files'
+  | 'stage-files'
+  | 'baseline'
+  | 'read-ranges';
 
 /** The libraries that precede each program. `frames.pl` has the protocol, and `drafts.pl` helps to transfer files. */
 const librariesByProgram: Readonly<Record<NodeProgram, readonly string[]>> = {
@@ -14,6 +22,7 @@ const librariesByProgram: Readonly<Record<NodeProgram, readonly string[]>> = {
   'send-files': ['frames', 'drafts'],
   'stage-files': [],
   baseline: [],
+  'read-ranges': [],
 };
 
 const commandCache = new Map<NodeProgram, readonly string[]>();

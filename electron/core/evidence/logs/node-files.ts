@@ -1,5 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
+import { buildNodeProgramCommand } from '../../../engines/commands/program.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
@@ -24,7 +26,8 @@ type LogEngine = Pick<Engine, 'exec' | 'copyTailFrom'>;
 const readTimeoutMs = 10_000;
 
 /**
- * Lists the log files that exist in a running node, with a single `stat` process.
+ * Lists the log files that exist in a running node, with a single `stat` process. Reads that begin together share
+ * another process.
  * @throws LabError 'node/not-running' | 'command/failed' | 'engine/*'
  */
 export async function listLogsOfRunningNode(
@@ -34,14 +37,16 @@ export async function listLogsOfRunningNode(
   signal: AbortSignal,
 ): Promise<readonly NodeLogFile[]> {
   const run = async (...command: readonly string[]) => {
-    const result = await engine.exec(id, command, { timeoutMs: readTimeoutMs * timeoutFactor, signal, isPoll: true });
+    // The ranges limit the output.
+    const options = { timeoutMs: readTimeoutMs * timeoutFactor, signal, isPoll: true, maxOutputCharacters: Infinity };
+    const result = await engine.exec(id, command, options);
     if (result.timedOut)
       throw new LabError('command/failed', `No response within ${(readTimeoutMs * timeoutFactor) / 1000} s.`);
     return result;
   };
-  // Prints one line per file: inode, size, modification time in seconds, user id, group id and path.
+  // Prints one line per file: inode, size, modification time in seconds, and path.
   const paths = [...logs.map(({ path }) => path), baselineTimePath];
-  const statResult = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...paths);
+  const statResult = await run('stat', '--format=%i %s %.3Y %n', '--', ...paths);
   // Missing files are no error, because a node does not have every log of its recipe.
   const errors = statResult.stderr
     .split('\n')
@@ -51,22 +56,38 @@ export async function listLogsOfRunningNode(
   const toMillis = (seconds: string | undefined) => Math.round(Number(seconds) * 1000);
   const baselineRow = rows.find((row) => row.at(-1) === baselineTimePath);
   const deployTime = baselineRow && { deployedAt: toMillis(baselineRow[2]) };
-  return rows.flatMap(([inode = '', size, modifiedAtSeconds, userId, groupId, path]) => {
+  const readRange = createRangeReader(run);
+  return rows.flatMap(([inode = '', size, modifiedAtSeconds, path]) => {
     const log = logs.find((candidate) => candidate.path === path);
     if (log === undefined) return [];
-    const read = async (startOffset: number, endOffset = Number(size)) => {
-      const rangeOptions = [`skip=${startOffset}`, `count=${endOffset - startOffset}`, 'iflag=skip_bytes,count_bytes'];
-      const ddArgv = ['dd', `if=${path}`, ...rangeOptions, 'bs=64K', 'status=none'];
-      let result = await run(...ddArgv);
-      // In most nodes, root cannot read the files of other users, but it can switch to the file's owner.
-      const isOwnedByRoot = userId === '0';
-      if (result.exitCode !== 0 && !isOwnedByRoot)
-        result = await run('setpriv', `--reuid=${userId}`, `--regid=${groupId}`, '--clear-groups', ...ddArgv);
-      if (result.exitCode !== 0) throw new LabError('command/failed', result.stderr.trim());
-      return result.stdout;
-    };
+    const read = (startOffset: number, endOffset = Number(size)) => readRange(log.path, startOffset, endOffset);
     return [{ log, inode, size: Number(size), changedAt: toMillis(modifiedAtSeconds), ...deployTime, read }];
   });
+}
+
+/** Returns a function that reads a part of a file. Calls in the same turn of the event loop share one command. */
+function createRangeReader(run: (...command: readonly string[]) => ReturnType<LogEngine['exec']>) {
+  let batch: { readonly ranges: string[][]; readonly parts: Promise<readonly string[]> } | null = null;
+  const readAll = async (ranges: readonly string[][]) => {
+    await Promise.resolve();
+    batch = null;
+    const separator = randomUUID();
+    const { exitCode, stdout, stderr } = await run(
+      ...buildNodeProgramCommand('read-ranges'),
+      separator,
+      ...ranges.flat(),
+    );
+    if (exitCode !== 0) throw new LabError('command/failed', stderr.trim());
+    return stdout.split(separator);
+  };
+  return async (path: string, startOffset: number, endOffset: number): Promise<string> => {
+    const ranges = batch?.ranges ?? [];
+    batch ??= { ranges, parts: readAll(ranges) };
+    const index = ranges.push([path, String(startOffset), String(endOffset)]) - 1;
+    const part = (await batch.parts)[index] ?? '';
+    if (!part.startsWith('+')) throw new LabError('command/failed', part.slice(1) || 'The output is incomplete.');
+    return part.slice(1);
+  };
 }
 
 /**

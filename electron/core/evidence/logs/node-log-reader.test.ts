@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, createReadStream, existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
@@ -60,6 +69,23 @@ it('returns each line once and whole, and only asks for sizes while nothing is w
   expect(await texts()).toEqual(['twö more']);
   calls.length = 0;
   expect([await texts(), calls]).toEqual([[], ['stat']]);
+});
+
+it('reads all logs with one program, and names the one that it cannot read', async () => {
+  const { look, texts, calls } = open();
+  writeFileSync(path, line(1, 'one'));
+  writeFileSync(`${path}.none`, line(2, 'two'));
+  expect([await texts(), calls]).toEqual([
+    ['one', 'two'],
+    ['stat', 'perl'],
+  ]);
+  appendFileSync(path, line(3, 'three'));
+  rmSync(`${path}.none`);
+  mkdirSync(join(`${path}.none`, 'a'.repeat(100)), { recursive: true });
+  expect(await look()).toMatchObject({
+    lines: [{ text: 'three' }],
+    notes: [{ text: `Cannot read ${path}.none of node-1: Is a directory` }],
+  });
 });
 
 it('has the last lines of a node that was killed, and continues after its start', async () => {

@@ -70,10 +70,14 @@ export class NodeLogReader {
       this.deployedAt = files[0]?.deployedAt ?? 0;
       const isDue = ({ changedAt }: NodeLogFile) =>
         changedSince === undefined || changedAt >= Math.max(changedSince, this.deployedAt);
-      for (const file of files.filter(isDue)) {
-        const fileResult = await this.#readNewLines(node, file).catch((thrown: unknown) =>
-          addFailureNote(file.log.path, thrown),
-        );
+      const fileResults = await Promise.all(
+        files
+          .filter(isDue)
+          .map((file) =>
+            this.#readNewLines(node, file).catch((thrown: unknown) => addFailureNote(file.log.path, thrown)),
+          ),
+      );
+      for (const fileResult of fileResults) {
         lines.push(fileResult?.lines ?? []);
         if (fileResult?.hasGap === true) completeFrom = getLaterTime(completeFrom, fileResult.lines[0]?.at ?? null);
       }
