@@ -142,6 +142,19 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
       },
     },
     chassisTrouble(
+      'stale-encap-ip',
+      'A chassis has a second ovn-encap-ip that is not its own',
+      setExternalId('ovn-encap-ip=\\"${QUORATE_UNDERLAY%.*}.99,${QUORATE_UNDERLAY%/*}\\"'),
+      '.99,',
+      { code: 'tunnel/down' },
+    ),
+    chassisTrouble(
+      'older-openflow',
+      'The integration bridge only allows OpenFlow 1.3',
+      'ovs-vsctl set bridge br-int protocols=OpenFlow13',
+      'does not allow OpenFlow 1.5',
+    ),
+    chassisTrouble(
       'taken-encap-ip',
       'A chassis has the ovn-encap-ip of another',
       setExternalId('ovn-encap-ip=${QUORATE_UNDERLAY%.*}.${otherAddress##*.}'),

@@ -5,6 +5,7 @@ import {
   buildPortStatsRequest,
   decodeOpenFlow,
   encodeOpenFlow,
+  isOlderOpenFlow,
   openFlowMessageType,
   buildPacketOut,
   parsePortStatsReply,
@@ -18,6 +19,8 @@ const responseTimeoutMs = 3000;
 const emptyBuffer = Buffer.alloc(0);
 /** A range of EtherTypes that no protocol uses: 0xf000 to 0xfeff. */
 const unassignedEtherTypes = { first: 0xf000, count: 0xf00 };
+
+type FailedState = 'absent' | 'silent' | 'older';
 
 /** A frame to send out of an OpenFlow port. */
 export interface ProbeFrame {
@@ -39,10 +42,10 @@ export interface ProbeBridge {
  */
 export class BridgeConnection implements ProbeBridge {
   /**
-   * The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. Null before
-   * the first call, and after `close`.
+   * The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. `older`:
+   * the bridge only allows older versions of OpenFlow. Null before the first call, and after `close`.
    */
-  state: 'answers' | 'absent' | 'silent' | null = null;
+  state: 'answers' | FailedState | null = null;
   #stream: Duplex | null = null;
   #nextTransactionId = 1;
   #isClosed = false;
@@ -122,9 +125,10 @@ export class BridgeConnection implements ProbeBridge {
       undecodedBytes = rest;
       for (const message of messages) this.#receive(stream, message);
     });
-    const onStreamEnd = (state: 'absent' | 'silent') => {
+    const onStreamEnd = (state: FailedState) => {
       if (this.#stream === stream) this.#disconnect(state);
     };
+    stream.prependOnceListener('data', (greeting: Buffer) => isOlderOpenFlow(greeting) && onStreamEnd('older'));
     stream.on('error', (error) => onStreamEnd(toWireError(error).reason === 'no-listener' ? 'absent' : 'silent'));
     stream.on('end', () => onStreamEnd('silent'));
     stream.write(encodeOpenFlow({ type: openFlowMessageType.hello, id: 0, body: emptyBuffer }));
@@ -141,7 +145,7 @@ export class BridgeConnection implements ProbeBridge {
     } else if (message.type !== openFlowMessageType.hello) this.#pendingCalls.get(message.id)?.replies.push(message);
   }
 
-  #disconnect(state: 'absent' | 'silent' | null): void {
+  #disconnect(state: FailedState | null): void {
     this.state = state;
     this.#stream?.destroy();
     this.#stream = null;

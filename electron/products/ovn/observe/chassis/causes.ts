@@ -128,6 +128,15 @@ export function explainChassis(
         message: `ovn-controller on ${node} has ${chassis.version}, which is older than northd. It drops the flows that it cannot parse, so its workloads can lose traffic.`,
         ...quoteAndAdvise([/error parsing (?:actions|match)/], upgradeAdvice(labName, 'Upgrade it', node, 'chassis')),
       };
+    case 'older-openflow':
+      return {
+        message: `The bridge br-int on ${node} does not allow OpenFlow 1.5, which ovn-controller needs. ${effectsByDaemon.controller}`,
+        ...advise(labName, 'Allow all versions', {
+          do: 'type',
+          node,
+          command: 'ovs-vsctl clear bridge br-int protocols',
+        }),
+      };
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effectsByDaemon.vswitchd}`,

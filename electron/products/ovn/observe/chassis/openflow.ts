@@ -1,7 +1,7 @@
 // Encodes and decodes the few OpenFlow messages that are needed to test a tunnel: one sends a packet out of a port, and
 // one reads a port's counters. See the OpenFlow Switch Specification 1.5.1, chapter 7.
 
-/** The version number of OpenFlow 1.5. ovn-controller uses this version, so every integration bridge accepts it. */
+/** The version number of OpenFlow 1.5. ovn-controller needs this version too. */
 const openFlow15Version = 6;
 const headerBytes = 8;
 
@@ -37,6 +37,9 @@ export function encodeOpenFlow({ type, id, body }: OpenFlowMessage): Buffer {
   header.writeUInt32BE(id, 4);
   return Buffer.concat([header, body]);
 }
+
+/** Whether a bridge's first bytes show that it does not allow OpenFlow 1.5. Its greeting has its highest version. */
+export const isOlderOpenFlow = (greeting: Buffer): boolean => (greeting[0] ?? openFlow15Version) < openFlow15Version;
 
 /** Decodes the complete messages at the start of these bytes, and returns the remaining bytes in `rest`. */
 export function decodeOpenFlow(bytes: Buffer): {

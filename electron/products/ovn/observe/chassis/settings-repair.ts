@@ -89,7 +89,9 @@ function checkTunnelSettings(
   const wrongSettings: WrongSetting[] = [];
   // An address that the Southbound has accepted can be a custom one, as with `microovn init`.
   const mayBeChosen = !isSuspected && address === encapIpInSouthbound && !isLoopback(address);
-  if (underlayAddress !== null && !address.split(',').includes(underlayAddress) && !mayBeChosen) {
+  // Each address of a list gets a tunnel, so one that is wrong loses a part of the packets.
+  const isRight = isSuspected ? address === underlayAddress : address.split(',').includes(underlayAddress ?? '');
+  if (underlayAddress !== null && !isRight && !mayBeChosen) {
     const reason = `its address on ${labName}-underlay is ${underlayAddress}`;
     wrongSettings.push({ key: 'ovn-encap-ip', correctValue: underlayAddress, reason });
   }

@@ -10,12 +10,13 @@ export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
 /**
  * A fault that keeps a node from working as a chassis: `daemon` names the daemon, and `kind` its state. An unresponsive
  * daemon is `stopped`, `failing` to start, `frozen` by a signal, or `silent` although its process runs. `no-bridge`
- * means that ovs-vswitchd runs but does not serve the integration bridge, `br-int`.
+ * means that ovs-vswitchd runs but does not serve the integration bridge, `br-int`, and `older-openflow` that the
+ * bridge refuses the version of OpenFlow that ovn-controller needs.
  */
 export type ChassisFault =
   | { readonly daemon: ChassisDaemon; readonly kind: UnresponsiveReason }
   | { readonly daemon: 'controller'; readonly kind: 'paused' | 'disconnected' }
-  | { readonly daemon: 'vswitchd'; readonly kind: 'no-bridge' };
+  | { readonly daemon: 'vswitchd'; readonly kind: 'no-bridge' | 'older-openflow' };
 
 export interface ChassisOptions extends SourceOptions {
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon>>;
@@ -148,6 +149,7 @@ export class ChassisSource extends PolledSource {
       this.bridge.callCount !== this.#bridgeCallsAtLastPoll && this.bridge.state === 'answers';
     if (!hasRespondedSinceLastPoll) await this.bridge.readReceivedCounts([]);
     this.#bridgeCallsAtLastPoll = this.bridge.callCount;
+    if (this.bridge.state === 'older') return { daemon: 'vswitchd', kind: 'older-openflow' };
     const isSocketAbsent = this.bridge.state === 'absent';
     const hasTimedOut = this.bridge.state === 'silent';
     if (!isSocketAbsent && !hasTimedOut) return null;

@@ -124,6 +124,7 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
 function getDebounceKind({ kind }: ChassisProblem): Parameters<IsDue>[1] {
   if (kind === 'paused' || kind === 'frozen' || kind === 'other-version' || kind === 'older' || kind === 'other-bridge')
     return 'certain';
+  if (kind === 'older-openflow') return 'ended';
   if (['stopped', 'failing', 'no-bridge', 'wiped', 'unconfigured', 'taken-address'].includes(kind)) return 'absent';
   return kind === 'silent' ? 'busy' : 'slow';
 }
