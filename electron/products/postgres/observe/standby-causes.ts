@@ -113,7 +113,7 @@ function listCausesBlockingRejoin({ node, source, primary, primaryReport }: Stan
 
 /**
  * Lists the other causes: the standby's timeline has diverged, the WAL that it needs is gone, its replication slot is
- * missing, or its connection is refused.
+ * missing, no WAL sender is free, or its connection is refused.
  */
 function listReplicationCauses(standby: StandbyFacts): readonly KnownCause[] {
   const { labName, node, primary } = standby;
@@ -132,6 +132,12 @@ function listReplicationCauses(standby: StandbyFacts): readonly KnownCause[] {
     {
       pattern: /replication slot "\w+" does not exist/,
       advice: () => advise(labName, `This creates the slot on ${primary}`, actionRemedy('rejoin', node)),
+    },
+    {
+      pattern: /exceeds "?max_wal_senders/,
+      advice: () => ({
+        fix: `Each standby and each backup needs a WAL sender. Raise max_wal_senders on ${standby.source} and restart it. The standbys need at least the same value.`,
+      }),
     },
     {
       // E.g. `at "172.28.31.11", port 5432 failed: …`, or for a host name

@@ -264,6 +264,14 @@ const standbyTroubles: readonly Trouble[] = [
     leavesNoTrace: true,
   },
   {
+    name: 'no-wal-senders',
+    title: 'The primary allows no WAL senders',
+    stage: [{ on: 'leader', run: `${alterSystemScript('max_wal_senders = 0')} && ${restartServerScript}` }],
+    says: { about: 'followers', code: 'replica/not-in-sync', texts: ['Raise max_wal_senders'] },
+    expect: 'followers',
+    mend: [{ on: 'leader', run: `${sqlScript('ALTER SYSTEM RESET max_wal_senders')} && ${restartServerScript}` }],
+  },
+  {
     name: 'successor-limit',
     title: 'The primary has a higher max_connections than its standbys',
     stage: [{ on: 'leader', run: `${alterSystemScript('max_connections = 200')} && ${restartServerScript}` }],
