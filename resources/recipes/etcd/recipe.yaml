@@ -306,6 +306,8 @@ routine:
   - '"msg":"apply request took too long"*count_only:true'
 
 causes:
+  - pattern: the peer URL * is unhealthy
+    sentence: The others cannot connect to this member, so it gets no snapshot when it falls behind. Correct that with etcdctl member update.
   - pattern: 'is unhealthy: '
     sentence: Clients that ask for the members get that URL. Correct advertise-client-urls in /etc/etcd.yaml, and restart etcd.
   # Freeing space would also clear this alarm, without repairing the member.
@@ -526,6 +528,17 @@ troubles:
     about: follower
     says: [2397 is unhealthy, advertise-client-urls]
     mend: [{ on: follower, run: "sed -i '/^advertise-client/s/2397/2379/' /etc/etcd.yaml && systemctl restart etcd" }]
+    leavesNoTrace: true
+  wrong-peer-url:
+    title: The peer URL of a member has the port for clients
+    stage:
+      - on: follower
+        run: etcdctl member update "$(etcdctl member list | awk -F, "/, $node,/ { print \$1 }")" --peer-urls "http://$address:2379"
+    about: follower
+    says: [the peer URL * is unhealthy, member update]
+    mend:
+      - on: follower
+        run: etcdctl member update "$(etcdctl member list | awk -F, "/, $node,/ { print \$1 }")" --peer-urls "http://$address:2380"
     leavesNoTrace: true
 
 variants:

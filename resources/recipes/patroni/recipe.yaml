@@ -709,6 +709,8 @@ causes:
     sentence: Correct that where it is set, with patronictl edit-config, in /etc/patroni/config.yml or with ALTER SYSTEM. Until then, PostgreSQL may not start again.
   - pattern: [Pending restart (, 'pending_restart: ']
     sentence: Apply it with patronictl restart, or undo the change.
+  - pattern: its connect_address is
+    sentence: The other members use that address, and reach themselves, so a switchover fails. Put the node's own address into /etc/patroni/config.yml, and reload Patroni.
   - pattern: 'checksum_failures: '
     sentence: Its log names the damaged file. Copy the data again with patronictl reinit, on a primary after a switchover. pg_stat_reset clears the count.
   - pattern: 'datconnlimit: '
@@ -765,6 +767,8 @@ causes:
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only
     sentence: That counts bytes. Raise it in /etc/etcd.yaml, and restart etcd.
+  - pattern: the peer URL * is unhealthy
+    sentence: The others cannot connect to this member, so it gets no snapshot when it falls behind. Correct that with etcdctl member update.
   - pattern: 'is unhealthy: '
     sentence: Patroni gets that URL when it asks for the members. Correct advertise-client-urls in /etc/etcd.yaml, and restart etcd.
   - pattern: slow fdatasync
@@ -803,6 +807,13 @@ troubles:
     says: watchdog.mode
     expect: followers
     mend: [{ on: followers, run: sed -i /^watchdog/d /etc/patroni/config.yml && systemctl restart patroni }]
+    leavesNoTrace: true
+  local-api-address:
+    title: A standby gives 127.0.0.1 as the address of its API
+    stage: [{ on: follower, run: 'sed -i "/^restapi/s/$address/127.0.0.1/" /etc/patroni/config.yml && pkill -HUP -x patroni' }]
+    about: follower
+    says: [connect_address is 127.0.0.1, switchover fails]
+    mend: [{ on: follower, run: 'sed -i "/^restapi/s/127.0.0.1/$address/" /etc/patroni/config.yml && pkill -HUP -x patroni' }]
     leavesNoTrace: true
   etcd-corrupt:
     title: etcd has raised the alarm CORRUPT

@@ -517,6 +517,10 @@ causes:
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
   - pattern: [its ACL denies, NOPERM]
     sentence: Clients and Sentinel log in as the user default. Allow the command with ACL SETUSER, or give Sentinel an auth-user that may run it.
+  - pattern: lacks the command CONFIG
+    sentence: Remove rename-command CONFIG from /etc/valkey/valkey.conf and restart the server, or tell each Sentinel the new name with SENTINEL SET lab rename-command.
+  - pattern: its replica-announce-ip is
+    sentence: Sentinel looks for it at that address, so it neither promotes it nor points it to a new primary. Set the address of its node, or none.
   - pattern: CLIENT PAUSE holds back
     sentence: The messages of Sentinel wait too, so it soon calls this server down.
     repair: unpause
@@ -706,6 +710,22 @@ troubles:
     expect: followers
     mend: [{ on: followers, run: valkey-cli -e ACL SETUSER default +@all }]
     leavesNoTrace: true
+  config-renamed:
+    title: The replicas have renamed the command CONFIG
+    stage: [{ on: followers, run: echo rename-command CONFIG ADMINCONFIG >>/etc/valkey/valkey.conf && systemctl restart valkey }]
+    about: followers
+    says: [lacks the command CONFIG, rename-command]
+    expect: followers
+    mend: [{ on: followers, run: sed -i /^rename-command/d /etc/valkey/valkey.conf && systemctl restart valkey }]
+  wrong-announced-address:
+    title: A replica announces the address of the other one
+    stage:
+      - { on: follower, run: 'echo "replica-announce-ip $otherAddress" >>/etc/valkey/valkey.conf && systemctl restart valkey' }
+      - { on: follower, run: 'until valkey-cli INFO replication | grep link_status:up; do sleep 1; done' }
+      - { on: all, run: valkey-cli -e -p 26379 SENTINEL RESET lab }
+    about: follower
+    says: replica-announce-ip
+    mend: [{ on: follower, run: sed -i /^replica-announce-ip/d /etc/valkey/valkey.conf && systemctl restart valkey }]
   sentinels-slow:
     title: Two Sentinels would notice a lost primary after 50 minutes
     challenge:
