@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { parseRaftHost } from '../../../engines/nodes/addresses.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';
@@ -50,8 +51,15 @@ export const buildPacketLossAdvice = (node: string): Advice => ({
 });
 
 /** Lists the members for which the others may wait until a connection times out. */
-export const listVanishedMembers = ({ replicas }: DatabaseView): readonly string[] =>
-  replicas.filter(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true)).map(({ node }) => node);
+export function listVanishedMembers(database: DatabaseView): readonly string[] {
+  const { leader } = getQuorum(database);
+  return database.replicas
+    .filter(
+      ({ answers, cut, cutFrom = [], kind }) =>
+        kind !== 'none' && (!answers || cut === true || cutFrom.includes(leader ?? '')),
+    )
+    .map(({ node }) => node);
+}
 
 /** Returns the advice for a daemon whose transactions hang or fail while members have vanished. Null if none has. */
 export function adviseWaitingForVanished(database: DatabaseView): (Advice & Pick<Warning, 'waitsFor'>) | null {

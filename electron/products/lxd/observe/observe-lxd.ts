@@ -3,6 +3,7 @@ import type { EntitiesView } from '../../../../shared/model/entity.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import type { MemberView } from '../../../../shared/model/member-view.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
+import { withLinkFaultEffects } from '../../../../shared/verdict/mark-links.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import { listDetachedAddresses } from '../../../engines/nodes/addresses.ts';
@@ -277,7 +278,7 @@ class LxdWatch implements ProductWatch {
       {
         lab: this.lab.request.name,
         sources: this.productLayout,
-        database: reportedDatabase,
+        database: withLinkFaultEffects(reportedDatabase, this.lab.links),
         impairments,
         upgrade,
         leftovers: this.#findLeftovers(findLeaderServerList(servers)),

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { isSilent } from '../../../../shared/verdict/client-result.ts';
+import { withLinkFaultEffects } from '../../../../shared/verdict/mark-links.ts';
 import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
@@ -77,7 +78,7 @@ export function createMemberProbe(
   return (database, evidence, leader) => {
     nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
     listKnownFailureCauses = (node) => listLxdKnownCauses({ labName: lab.request.name, evidence, leader }, node);
-    waitAdvice = adviseWaitingForVanished(database);
+    waitAdvice = adviseWaitingForVanished(withLinkFaultEffects(database, lab.links));
     const withClientResults = addClientResults(database);
     // The peer probe takes and returns a list of databases, which here has only one entry.
     const { databases, warnings } = addPeerResults({
