@@ -160,3 +160,12 @@ it("excuses another node's daemon that is still looking for the leader", () => {
   const view = afterKill().explainWarnings(viewAt(20_000, [warning], { since: start }, healthy));
   expect(view.warnings[0]?.recoversFrom).toBe('start');
 });
+
+it("takes a client's timeout on another server for an effect of the fault, but only just after it", () => {
+  const timeout: Warning = { code: 'client/unreachable', message: '', ...unknown, node: 'node-1', database: 'nb' };
+  const nodes = afterKill();
+  nodes.explainWarnings(viewAt(1000, [], { since: start }, healthy));
+  const getCause = (ms: number) =>
+    nodes.explainWarnings(viewAt(ms, [timeout], { since: start })).warnings[0]?.recoversFrom;
+  expect([getCause(8000), getCause(11_000)]).toEqual(['start', undefined]);
+});

@@ -18,6 +18,8 @@ const periodsMs = {
   reconnect: 30_000,
   /** A warning with a cause of its own, since a node's programs start one after the other. */
   other: 15_000,
+  /** A client's timeout on any server. Its attempt may have begun during the fault, and waited for that node. */
+  clientTimeout: 10_000,
   /** Anything, if the node was not seen down. It may have been healthy since, and then have got a real fault. */
   unseenStart: 15_000,
 };
@@ -56,9 +58,12 @@ export class Recovery {
       const isHealthy = computeVerdict(view, view.at).healthy;
       for (const one of returns) one.hasCaughtUp ||= isHealthy || worksInDegradedLab(view, one.node);
     }
+    const isLateTimeout = (one: Return, { code, isCauseUnknown }: Warning) =>
+      code === 'client/unreachable' && isCauseUnknown === true && getAgeMs(one) <= periodsMs.clientTimeout;
     const canCause = (one: Return, warning: Warning) =>
       one.hasCaughtUp
-        ? one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect
+        ? isLateTimeout(one, warning) ||
+          (one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect)
         : isSymptom(warning) || (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
     const active = returns.filter((one) => !one.hasCaughtUp || view.warnings.some((warning) => canCause(one, warning)));
     if (active.length === 0) {
@@ -76,7 +81,11 @@ export class Recovery {
         recovering: active.map(({ node, from, since, until }) => ({ node, from, since, until })),
       }),
       explains: (warning, isCausedByNodes) =>
-        (isCausedByNodes || (hasServer && seeksLeader(warning))) && active.some((one) => canCause(one, warning)),
+        active.some(
+          (one) =>
+            (isCausedByNodes || (hasServer && (seeksLeader(warning) || isLateTimeout(one, warning)))) &&
+            canCause(one, warning),
+        ),
       reword: (warning) => {
         const { from = 'start' } = active.find(({ node }) => listSubjects(warning).includes(node)) ?? active[0] ?? {};
         return adviseWaiting(warning, from, nodes.includes(warning.node ?? '') ? view : null);
