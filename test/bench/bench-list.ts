@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { cli, quorate, timed } from './commands.ts';
 import { untilIdle } from './idle-machine.ts';
-import { compare, limit, roundsOr, type Result } from './measure.ts';
-import { compareWithOtherVersion } from './other-version.ts';
+import { compare, comparison, limit, roundsOr, type Result } from './measure.ts';
+import { withOtherVersion } from './other-version.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { checksOf, lookByHand, ownChecks } from './reference-look.ts';
 
@@ -14,12 +14,7 @@ const rounds = roundsOr(8);
 
 /** `list` with five labs of three nodes, compared with Quorate's start and one engine exec in each node at once. */
 export async function benchList(): Promise<Result[]> {
-  const deployed: string[] = [];
-  try {
-    for (const [recipe] of recipes) {
-      await quorate('deploy', recipe, '--name', `${prefix}${recipe}`);
-      deployed.push(`${prefix}${recipe}`);
-    }
+  const results = await withFiveLabs(quorate, async () => {
     const against = (name: string, command: (checks: string) => readonly string[]) =>
       compare({
         name,
@@ -33,15 +28,42 @@ export async function benchList(): Promise<Result[]> {
     const whole = [
       await against('list of five labs', () => ['true']),
       await against("the same, against the products' own commands", checksOf),
-      ...(await compareWithOtherVersion(['list'], rounds)),
     ];
     const samples: number[] = [];
     while (samples.length < rounds) samples.push(await measureTimeToFirstName());
     return [...whole, limit({ name: 'their names on a terminal', unit: 'ms', judged: 'median', bar: 300, samples })];
+  });
+  // Each version gets labs of its own, because an older one does not observe those of a newer recipe folder.
+  const sideBySide = await withOtherVersion(async (other) =>
+    comparison(
+      { name: 'list of five labs, against the other version', unit: 'ms', bar: 1 },
+      await sampleList(quorate),
+      await sampleList(other),
+    ),
+  );
+  return [...results, ...sideBySide];
+}
+
+async function withFiveLabs<T>(version: typeof quorate, use: () => Promise<T>): Promise<T> {
+  const deployed: string[] = [];
+  try {
+    for (const [recipe] of recipes) {
+      await version('deploy', recipe, '--name', `${prefix}${recipe}`);
+      deployed.push(`${prefix}${recipe}`);
+    }
+    return await use();
   } finally {
-    await Promise.all(deployed.map((lab) => quorate('destroy', lab)));
+    await Promise.all(deployed.map((lab) => version('destroy', lab)));
   }
 }
+
+const sampleList = (version: typeof quorate) =>
+  withFiveLabs(version, async () => {
+    const samples: number[] = [];
+    while (samples.length <= rounds) samples.push(await timed(() => version('list')));
+    // The first round fills the caches.
+    return samples.slice(1);
+  });
 
 /**
  * Returns the milliseconds until `quorate list` prints the first lab name. It runs under util-linux's `script`, which
