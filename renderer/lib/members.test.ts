@@ -39,10 +39,25 @@ test('facts that are the same for all members are shown once', () => {
 
 test('distinguishes nodes without a cluster from nodes that do not respond', () => {
   const view = (kind: string, answers: boolean) =>
-    ({ runId: null, databases: [{ replicas: [{ kind, answers }] }] }) as unknown as LabView;
+    ({ runId: null, members: [], databases: [{ replicas: [{ kind, answers }] }] }) as unknown as LabView;
   expect([
     isClusterUnformed(view('none', true)),
     isClusterUnformed(view('unknown', false)),
     isClusterUnformed(view('voter', true)),
   ]).toEqual([true, false, false]);
+});
+
+test('does not call a cluster unformed whose only server is down', () => {
+  const replicas = [
+    { kind: 'unknown', answers: false },
+    { kind: 'none', answers: true },
+  ];
+  const view = (fields: object) =>
+    ({ runId: null, members: [], databases: [{ replicas }], ...fields }) as unknown as LabView;
+  const views = [
+    view({ state: 'unknown' }),
+    view({ members: [member('node-1', '', '')] }),
+    view({ state: 'complete' }),
+  ];
+  expect(views.map(isClusterUnformed)).toEqual([false, false, true]);
 });

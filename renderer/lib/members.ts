@@ -47,6 +47,9 @@ export function isClusterUnformed(view: LabView): boolean {
   const replicas = view.databases.flatMap((database) => database.replicas);
   return (
     view.runId === null &&
+    // Otherwise a node that does not respond may be a member.
+    view.state !== 'unknown' &&
+    view.members.length === 0 &&
     replicas.some(({ answers }) => answers) &&
     replicas.every(({ answers, kind }) => !answers || kind === 'none')
   );
