@@ -2,7 +2,7 @@ import type { LabEvent } from '../model/event.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
 import { isCutFrom } from '../model/replica.ts';
-import type { Warning } from '../model/warning.ts';
+import { listSubjects, type Warning } from '../model/warning.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { plural } from '../text/sentences.ts';
 import { isLinkSymptom } from '../verdict/link-warnings.ts';
@@ -12,7 +12,13 @@ import { isAboutInterruption } from '../verdict/interruption.ts';
 import { findNodeWork, isWorkNotice } from '../model/node-work.ts';
 import { isChangedByOtherProcess } from '../verdict/other-process.ts';
 import { traceRootCauses } from '../verdict/root-causes.ts';
-import { explainsAbsence, isClientWarning, isLayoutWarning, isOutageWarning } from '../verdict/warning-kinds.ts';
+import {
+  explainsAbsence,
+  isAboutDuplicateResource,
+  isClientWarning,
+  isLayoutWarning,
+  isOutageWarning,
+} from '../verdict/warning-kinds.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 import { buildWarningFaults } from './warning-faults.ts';
 import { describeNodeFault, buildNodeFaults, withFencer, mayBeFencing } from './node-faults.ts';
@@ -108,13 +114,15 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
  * Whether a split is the reaction of a failover manager to a primary that it cannot reach. Without a manager, somebody
  * has promoted a standby, which is a fault of its own.
  */
-function isFailoverPastCut({ code, database: id }: Warning, { databases }: FaultInput): boolean {
-  const database = databases.find((one) => one.id === id);
-  if (code !== 'database/split' || database?.promotedBy === undefined) return false;
-  const { leaders } = getTally(database);
+function isFailoverPastCut(warning: Warning, { databases }: FaultInput): boolean {
+  const database = databases.find((one) => one.id === warning.database);
+  if (database === undefined) return false;
+  const isManagedSplit = warning.code === 'database/split' && database.promotedBy !== undefined;
+  if (!isManagedSplit && !isAboutDuplicateResource(warning)) return false;
+  const holders = isManagedSplit ? getTally(database).leaders : listSubjects(warning);
   return database.replicas.some(
     (replica) =>
-      leaders.includes(replica.node) && (replica.cut === true || leaders.some((other) => isCutFrom(replica, other))),
+      holders.includes(replica.node) && (replica.cut === true || holders.some((other) => isCutFrom(replica, other))),
   );
 }
 

@@ -55,5 +55,8 @@ export const isServerDownWarning = hasCode('replica/crashing', 'replica/stopped'
  */
 export const isAboutServers = isInArea('daemon', 'database', 'disk', 'fencing', 'member', 'node', 'replica', 'status');
 
+/** Whether a warning says that a failover manager has given one role or address to several nodes. */
+export const isAboutDuplicateResource = hasCode('address/twice', 'resource/two-promoted');
+
 /** Whether a warning is about the resources or the decisions of a failover manager. */
 export const isAboutManager = isInArea('cluster', 'failover', 'resource');
