@@ -10,7 +10,7 @@ export const chassisWarnings: WarningCodes = {
 
 const centralWarnings: WarningCodes = {
   'client/untested':
-    'Quorate knows no certificate with which to test a database as a client, or does not know where the remotes of a chassis lead.',
+    'Quorate knows no certificate with which to test a database as a client, or does not know where the remotes or the tunnel addresses of a chassis lead.',
   'database/old-schema': 'A database has an older schema than the programs expect.',
   'northd/absent': 'ovn-northd runs on no node.',
   'northd/none-active': 'Every ovn-northd that works is a standby, so changes do not reach the Southbound.',

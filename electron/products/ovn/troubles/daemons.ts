@@ -142,13 +142,6 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
       },
     },
     chassisTrouble(
-      'stale-encap-ip',
-      'A chassis has a second ovn-encap-ip that is not its own',
-      setExternalId('ovn-encap-ip=\\"${QUORATE_UNDERLAY%.*}.99,${QUORATE_UNDERLAY%/*}\\"'),
-      '.99,',
-      { code: 'tunnel/down' },
-    ),
-    chassisTrouble(
       'older-openflow',
       'The integration bridge only allows OpenFlow 1.3',
       'ovs-vsctl set bridge br-int protocols=OpenFlow13',

@@ -107,6 +107,11 @@ test.each<[string, Lab, string]>([
     `${set}ovn-encap-ip=10.1.0.1`,
   ],
   [
+    'a stale address in ovn-encap-ip',
+    { state: 'down', third: { settings: settingsWith({ 'ovn-encap-ip': '10.1.0.99,10.1.0.1' }) } },
+    `${set}ovn-encap-ip=10.1.0.1`,
+  ],
+  [
     'the loss of several settings',
     { third: { fault: disconnected, isRegistered: false, settings: new Map([['ovn-encap-ip', '10.1.0.9']]) } },
     `ovs-vsctl set open_vswitch . 'external_ids:ovn-remote="tcp:10.0.0.1:6642"' external_ids:system-id=node-3 external_ids:ovn-encap-ip=10.1.0.1 external_ids:ovn-encap-type=geneve`,
@@ -201,4 +206,9 @@ test('passes on the errors of interfaces, and a workload that is down', () => {
     'Open vSwitch on node-3 reports an error of the interface tap: No such device.',
     'Open vSwitch on node-3 reports the workload vm as down.',
   ]);
+});
+
+test('says that the tunnels to a further address of a chassis are not tested', () => {
+  const third = { settings: settingsWith({ 'ovn-encap-ip': '10.1.0.99,10.1.0.1' }) };
+  expect(firstWarnings({ third }, 0)?.found).toMatchObject([{ informational: true, subjects: ['10.1.0.99'] }]);
 });

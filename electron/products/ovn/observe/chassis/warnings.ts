@@ -34,7 +34,17 @@ export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue):
     ...assessments.flatMap(({ warning }) => warning ?? []),
     ...tunnelWarnings,
     ...workingChassis.flatMap((chassis) => listInterfaceDiagnoses(inputs.labName, chassis, tunnelWarnings, isDue)),
+    ...(tunnelWarnings.length > 0 ? [] : workingChassis.flatMap(listUntestedAddressNotices)),
   ];
+}
+
+/** Each address in `ovn-encap-ip` gets its own tunnels, but the probe only covers the one that the node was given. */
+function listUntestedAddressNotices({ node, settings, underlayAddress }: ChassisFacts): readonly Warning[] {
+  const addresses = settings?.get('ovn-encap-ip')?.split(',') ?? [];
+  const others = addresses.filter((address) => address !== underlayAddress);
+  if (addresses.length < 2 || others.length === 0) return [];
+  const message = `Quorate does not test the tunnels to ${formatList(others)}, which ${node} also has in its ovn-encap-ip.`;
+  return [{ code: 'client/untested', message, node, subjects: others, informational: true }];
 }
 
 interface ChassisAssessment {
