@@ -43,7 +43,7 @@ export async function confirmNodeReturn(
   const caution = splitBrainRisk?.caution ?? remedy.caution;
   if (caution === undefined) return { outcome: 'go', wasUserAsked: false };
   const safeRemedy = splitBrainRisk?.safeRemedy ?? null;
-  const question = buildQuestion(
+  const question = buildRiskQuestion(
     buttonTitle ?? formatRemedyTitle(remedy, actions),
     caution,
     safeRemedy === null ? null : formatRemedyTitle(safeRemedy, actions),
@@ -53,10 +53,11 @@ export async function confirmNodeReturn(
   return answer === 'yes' ? { outcome: 'go', wasUserAsked: true } : { outcome: 'cancel' };
 }
 
-function buildQuestion(
+/** Builds the question whether to run a repair despite its caution. */
+export function buildRiskQuestion(
   buttonTitle: string,
   caution: SecondPrimaryRisk['caution'],
-  safeAlternativeTitle: string | null,
+  safeAlternativeTitle: string | null = null,
 ): ConfirmationQuestion {
   const actionText = buttonTitle.replace('…', '');
   return {

@@ -1,6 +1,7 @@
 import { type Remedy, mentionsRemedy } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { confirmNodeReturn } from './node-return.ts';
+import { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
+import { buildRiskQuestion, confirmNodeReturn } from './node-return.ts';
 import type { Shell } from './shell.svelte.ts';
 
 type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
@@ -22,6 +23,9 @@ export class RemedyRunner {
     const { shell } = this;
     if (remedy.do === 'snapshots') return shell.snapshotDialogs.showList(lab);
     if (remedy.do === 'heal') {
+      const question =
+        remedy.caution === undefined ? null : buildRiskQuestion(formatRemedyTitle(remedy, []), remedy.caution);
+      if (question !== null && (await shell.questions.prompt(question)) !== 'yes') return;
       await shell.awaitOrShowError(shell.client.call('links.heal', { lab }));
       return;
     }

@@ -54,7 +54,11 @@ export type Remedy =
       readonly from?: number;
     }
   | { readonly do: 'add-member' }
-  | { readonly do: 'heal' }
+  | {
+      readonly do: 'heal';
+      /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
+      readonly caution?: string;
+    }
   | {
       readonly do: 'remove-member' | 'replace-member';
       readonly node: string;

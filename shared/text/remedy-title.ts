@@ -54,7 +54,7 @@ export function formatRemedyTitle(remedy: Remedy, actions: readonly ActionInfo[]
     case 'add-member':
       return 'Add node…';
     case 'heal':
-      return remedy.of === 'disks' ? 'Heal disks' : 'Heal links';
+      return remedy.of === 'disks' ? 'Heal disks' : `Heal links${remedy.caution === undefined ? '' : '…'}`;
     case 'remove-member':
       return `Remove ${remedy.node}${remedy.force === true ? ' by force' : ''}…`;
     case 'replace-member':

@@ -109,7 +109,7 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
 
 /**
  * Advises healing the links. During a split brain under a failover manager, healing loses writes, so the advice then
- * has no remedy that the app could offer as a button.
+ * has no remedy, and `listRepairs` offers one with a caution.
  */
 function healAdvice({ name, databases }: WarnedLab, endsByItself: boolean): Advice {
   const failoverManager = databases.find(

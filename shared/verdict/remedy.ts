@@ -49,6 +49,8 @@ export type Remedy =
        * Set if the remedy is offered for a disk fault rather than a link fault. It heals links and disks either way.
        */
       readonly of?: 'disks';
+      /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
+      readonly caution?: string;
     }
   | {
       readonly do: 'remove-member' | 'replace-member';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { buildVerdictInput } from '../../test/fakes/shared/judged.ts';
+import { buildViewWithLinkFaults, linkFaultBetween } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster, dqlite, type DqliteCondition } from '../../test/fakes/shared/replicas.ts';
 import { impairedBy, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
@@ -234,5 +235,12 @@ test('asks before a promotion that leaves a primary beyond a cut', () => {
   expect([...promoting({}), ...promoting({ cutFrom: ['node-1', 'node-3'] })]).toEqual([
     'do a promote node-2',
     'do a promote node-2?',
+  ]);
+});
+
+test('a partition that has split a managed database can be healed, with a caution', () => {
+  const list = (database: DatabaseView) => listRepairs(buildViewWithLinkFaults([database], linkFaultBetween(1, 2)), []);
+  expect(list(activeBackup(['active', 'active'], 1, { promotedBy: 'Sentinel' }))).toEqual([
+    { do: 'heal', caution: expect.stringContaining('Sentinel keeps the writes of one') },
   ]);
 });

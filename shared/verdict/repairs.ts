@@ -53,6 +53,7 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...(hasFencedNode ? warningRepairs(rootCauses).filter((remedy) => remedy.do === 'heal') : []),
     ...nodeRepairs(lab),
     ...warningRepairs(rootCauses),
+    ...splitHealingRepairs(lab),
     ...(isInterrupted ? [] : serverRepairs(lab, rootCauses, actions)),
     ...warningRepairs(outages),
     ...(isInterrupted ? [] : quorumRecoveryRepairs(lab, actions)),
@@ -190,9 +191,7 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
     lab.nodes
       .filter((node) => isMember(node) && matches(node) && ![...awaitedNodes, ...staleNodes].includes(node.name))
       .map(({ name }) => name);
-  const managerOfSplitDatabase = lab.databases.find(
-    (database) => database.promotedBy !== undefined && getQuorum(database).state === 'split',
-  )?.promotedBy;
+  const reunionCaution = findReunionCaution(lab);
   const stoppedNodes = listMembers(({ state }) => state === 'stopped');
   const awaitedPrimary = findAwaitedPrimary(lab.databases, stoppedNodes)?.node;
   const nodesByCommand = [
@@ -202,11 +201,8 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
     ['reconnect', listMembers((node) => node.cut === true && node.state === 'running')],
   ] as const;
   return nodesByCommand.flatMap(([command, names]): readonly Remedy[] => {
-    // During a split brain, the failover manager discards the writes of one side as soon as the sides meet.
-    if (command === 'reconnect' && managerOfSplitDatabase !== undefined && names.length > 0) {
-      const caution = `When the sides meet, ${managerOfSplitDatabase} keeps the writes of one. Those of the other are lost.`;
-      return [{ do: command, nodes: names, caution }];
-    }
+    if (command === 'reconnect' && reunionCaution !== null && names.length > 0)
+      return [{ do: command, nodes: names, caution: reunionCaution }];
     // The recipe's actions would only serve to suggest a safer remedy, which is not needed here.
     const noActions: Actions = [];
     const risk = findSecondPrimaryRisk(lab, command, names, noActions);
@@ -216,6 +212,20 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
       ...(risk?.nodes.map((node) => ({ do: command, nodes: [node], caution: risk.caution })) ?? []),
     ];
   });
+}
+
+/** Returns the caution for a split brain whose failover manager discards one side's writes when the sides meet. */
+function findReunionCaution({ databases }: VerdictInput): string | null {
+  const manager = databases.find((one) => one.promotedBy !== undefined && getQuorum(one).state === 'split')?.promotedBy;
+  return manager === undefined
+    ? null
+    : `When the sides meet, ${manager} keeps the writes of one. Those of the other are lost.`;
+}
+
+/** Offers to heal the partition behind a split brain. Its warning does not, since that loses writes. */
+function splitHealingRepairs(lab: VerdictInput): readonly Remedy[] {
+  const caution = lab.warnings?.some(({ code }) => code === 'link/cut') === true ? findReunionCaution(lab) : null;
+  return caution === null ? [] : [{ do: 'heal', caution }];
 }
 
 /**

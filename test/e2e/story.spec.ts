@@ -89,7 +89,8 @@ async function playStory(
   );
   // An old primary of Valkey accepts writes until the Sentinels demote it, so its return can be a risky repair.
   const causesSplit = recipe === 'valkey';
-  const button = incident.getByRole('group', { name: 'Ways to repair it' }).getByRole('button', { name: repair });
+  const repairs = causesSplit ? incident : incident.getByRole('group', { name: 'Ways to repair it' });
+  const button = repairs.getByRole('button', { name: repair });
   await expect(button).toBeVisible({ timeout: 60_000 });
   const needsConfirmation = (await button.innerText()).endsWith('…');
   expect(causesSplit || !needsConfirmation).toBe(true);
