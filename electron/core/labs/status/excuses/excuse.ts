@@ -44,7 +44,7 @@ export function applyExcuse(plainView: LabView, excuse: Excuse): LabView {
 function isNeverHidden(warning: Warning, { databases }: LabView, { isOwnWork }: Excuse): boolean {
   const { code, quote, isCauseUnknown } = warning;
   if (code === 'database/split') return databases.some((database) => getTally(database).state === 'split');
-  if (/^(?:link|disk|host)\/|^node\/out-of-memory$|\/(?:interrupted|running)$/.test(code)) return true;
+  if (/^(?:link|disk)\/|^(?:host\/away|node\/out-of-memory)$|\/(?:interrupted|running)$/.test(code)) return true;
   if (isAboutInterruption(warning) || isWorkNotice(warning)) return true;
   // A server also logs a reason when it merely cannot reach another one.
   const isCauseLogged = quote?.log !== undefined && isCauseUnknown !== true && !isLinkSymptom(warning);

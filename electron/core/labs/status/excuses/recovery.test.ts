@@ -169,3 +169,11 @@ it("takes a client's timeout on another server for an effect of the fault, but o
     nodes.explainWarnings(viewAt(ms, [timeout], { since: start })).warnings[0]?.recoversFrom;
   expect([getCause(8000), getCause(11_000)]).toEqual(['start', undefined]);
 });
+
+it("excuses a product's warning about a host, unlike the engine's", () => {
+  const about = (code: Warning['code']): Warning => ({ code, message: '', node: 'node-1', peers: [] });
+  const view = afterKill().explainWarnings(
+    viewAt(5000, [about('host/no-database'), about('host/away')], { since: start }),
+  );
+  expect(view.warnings.map(({ recoversFrom }) => recoversFrom)).toEqual(['start', undefined]);
+});
