@@ -1,5 +1,6 @@
 import { channel } from 'node:diagnostics_channel';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Suspension } from '../../lib/suspensions.ts';
 import type { Observations } from '../observers/observer.ts';
@@ -112,7 +113,7 @@ export class LabViewBuilder {
       exitTracker,
       isDeploy,
       currentAndFormerMembers: this.#formerMembers.update(observations, runId !== null),
-      listExcuses: (view: LabView) => this.#listExcuses(view, observers),
+      listExcuses: (view: LabView) => this.#listExcuses(view, observers, observations),
     };
     // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
     const view = this.#debouncer.runRound(
@@ -183,12 +184,13 @@ export class LabViewBuilder {
   }
 
   /** A snapshot excuses the whole lab, and its pause is no fault from which the nodes would have to recover. */
-  #listExcuses(view: LabView, observers: LabObservers | null): readonly Excuse[] {
+  #listExcuses(view: LabView, observers: LabObservers | null, observations: Observations | null): readonly Excuse[] {
     const { listing } = this.resources;
     const { productObserver, snapshotWatch, settled = true } = observers ?? {};
     const snapshot = snapshotWatch?.findExcuse(view, productObserver?.isSettled() === true) ?? null;
     if (snapshot !== null) return [snapshot];
-    const isCertain = view.observed && settled && productObserver?.awaitsWarnings?.() !== true;
+    const hasSuspects = observations?.unconfirmed?.some((warning) => !isInformationalWarning(warning)) === true;
+    const isCertain = view.observed && settled && !hasSuspects && productObserver?.awaitsWarnings?.() !== true;
     const recovery =
       snapshotWatch?.isPauseCauseKnown === false ? null : this.#recovery.findExcuse(view, listing.nodes, isCertain);
     return [recovery, this.#interruptions.findExcuse(view, listing, settled)].filter((excuse) => excuse !== null);
