@@ -83,10 +83,11 @@ async function playStory(
   await recordCard(page);
   await inject(lab, leader);
   const lastsUntilRepair = withoutFailover.includes(recipe) || faultCount > 1;
-  await expect(title).toHaveText(
-    lastsUntilRepair ? /^Writes have stopped.* \d\d\ss/ : /^Writes (stopped|failed|went on)/,
-    slow,
-  );
+  // A client beside a primary that is cut off can go on, and LXD can wait for a paused leader for as long as it lasts.
+  const outcome = lastsUntilRepair
+    ? /^Writes (have stopped.* \d\d\ss|failed on)/
+    : /^Writes (stopped|failed|went on|have stopped for 1\smin)/;
+  await expect(title).toHaveText(outcome, { timeout: 90_000 });
   // An old primary of Valkey accepts writes until the Sentinels demote it, so its return can be a risky repair.
   const causesSplit = recipe === 'valkey';
   const repairs = causesSplit ? incident : incident.getByRole('group', { name: 'Ways to repair it' });
@@ -129,6 +130,7 @@ for (const recipe of sampleChoices('story', [...withElections, ...withManager, .
           await test.step(one.name, () => playStory(page, lab, recipe, one));
       } finally {
         await stopLogging();
+        await writeFile(test.info().outputPath('screen.log'), await page.locator('body').ariaSnapshot());
         await finished(app.client, (await app.client.call('lab.destroy', { lab })).runId);
       }
     });
