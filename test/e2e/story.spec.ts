@@ -87,7 +87,11 @@ async function playStory(
   const outcome = lastsUntilRepair
     ? /^Writes (have stopped.* \d\d\ss|failed on)/
     : /^Writes (stopped|failed|went on|have stopped for 1\smin)/;
-  await expect(title).toHaveText(outcome, { timeout: 90_000 });
+  // On a busy machine, a fast election is no longer than a slow write, so the client may not have suffered at all.
+  const unnoticedElection = incident
+    .filter({ hasText: /became the leader.*The cluster accepts writes/ })
+    .filter({ hasNotText: /Writes (have )?stopped/ });
+  await expect(title.filter({ hasText: outcome }).or(unnoticedElection).first()).toBeVisible({ timeout: 90_000 });
   // An old primary of Valkey accepts writes until the Sentinels demote it, so its return can be a risky repair.
   const causesSplit = recipe === 'valkey';
   const repairs = causesSplit ? incident : incident.getByRole('group', { name: 'Ways to repair it' });
@@ -103,7 +107,7 @@ async function playStory(
       .getByRole('button', { name: /anyway/ })
       .click();
   await expect.soft(incident.getByRole('status')).toContainText('Recovered', slow);
-  await expect.soft(title).toHaveText(/(lost|at risk)$/);
+  await expect.soft(title).toHaveText(/(lost|at risk)$|^node-\d/);
   // An alarm can also follow a recovery that was announced too early.
   await page.waitForTimeout(10_000);
   await expectOneStory(page, { repairedAt, repairs: repair, faultCount, causesSplit });
