@@ -55,6 +55,8 @@ interface Plot {
   readonly faultCount?: number;
   /** Whether the repair really leads to a split brain for a while, which the card must not hide. */
   readonly causesSplit?: boolean;
+  /** Whether the product itself can report an effect of the fault once more, after it was healthy. */
+  readonly canRelapse?: boolean;
 }
 
 /**
@@ -62,7 +64,7 @@ interface Plot {
  * after the repair, and ends as recovered. The states are logged in the test's output folder.
  */
 export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
-  const { repairedAt, repairs, causesSplit = false } = plot;
+  const { repairedAt, repairs, causesSplit = false, canRelapse = false } = plot;
   const faultCount = (plot.faultCount ?? 1) + Number(causesSplit);
   const recorded = await page.evaluate(() => (globalThis as Recording).cardStates);
   const lines = recorded.map(({ at, text }) => `${new Date(at).toISOString()} ${text}`);
@@ -82,7 +84,7 @@ export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
     vanished: list(story, ({ title }) => title === ''),
     recoveringTooEarly: list(repaired, ({ at }) => at < repairedAt),
     alarmAfterRepair: list(repaired, (state) => !isRepaired(state) || state.repairs.length > 0),
-    relapse: list(from(isRecovered, story), (state) => !isRecovered(state)),
+    relapse: list(from(isRecovered, story), (state) => !canRelapse && !isRecovered(state)),
     furtherFault: list(
       story,
       (state) =>

@@ -106,11 +106,14 @@ async function playStory(
       .getByRole('dialog')
       .getByRole('button', { name: /anyway/ })
       .click();
-  await expect.soft(incident.getByRole('status')).toContainText('Recovered', slow);
+  await expect.soft(incident.getByRole('status')).toContainText('Recovered', { timeout: 90_000 });
   await expect.soft(title).toHaveText(/(lost|at risk)$|^node-\d/);
   // An alarm can also follow a recovery that was announced too early.
   await page.waitForTimeout(10_000);
-  await expectOneStory(page, { repairedAt, repairs: repair, faultCount, causesSplit });
+  // A round of heartbeats that began during the fault can still end by marking a member Offline.
+  const canRelapse = recipe === 'lxd' || recipe === 'incus';
+  if (canRelapse) await expect.soft(incident.getByRole('status')).toContainText('Recovered', { timeout: 90_000 });
+  await expectOneStory(page, { repairedAt, repairs: repair, faultCount, causesSplit, canRelapse });
   const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
   if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
   await incident.getByRole('button', { name: 'Dismiss' }).click();

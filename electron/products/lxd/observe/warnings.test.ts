@@ -124,10 +124,12 @@ describe('the warnings of LXD', () => {
     expect(explainedWarnings).toMatchObject([{ code: 'database/api-silent', fix: expect.stringMatching(/^Wait/) }]);
   });
 
-  test('quote what a member reports about its clock', () => {
+  test('quote what a follower keeps reporting about its clock', () => {
     const text = 'leaderTime: 2026-12-26 10:00:00 +0000 UTC, localTime: 2026-12-26 10:07:00 +0000 UTC';
-    const evidence = buildLxdEvidence({}, { productWarnings: [{ node: 'node-2', failedNode: null, text }] });
-    expect(make()(0, { evidence })).toMatchObject([{ code: 'member/clock', node: 'node-2', quote: { text } }]);
+    const productWarnings = ['node-1', 'node-2'].map((node) => ({ node, failedNode: null, text }));
+    const [evidence, at] = [buildLxdEvidence({}, { productWarnings }), make()];
+    expect(at(0, { evidence })).toEqual([]);
+    expect(at(15_000, { evidence })).toMatchObject([{ code: 'member/clock', node: 'node-2', quote: { text } }]);
   });
 
   test('advise no restart for voters whose daemon does not respond', () => {

@@ -26,7 +26,7 @@ import type { LxdWarningFacts } from './warning-facts.ts';
  * How long each condition must persist before it causes a warning. Members join and leave in several steps, and a join
  * takes 1 to 3 s (up to 10 s on a busy machine).
  */
-const debounceMs = { leftoverServer: 5000, pendingJoin: 15_000, nonMember: 5000, unresponsiveApi: 3000 };
+const debounceMs = { leftoverServer: 5000, pendingJoin: 15_000, nonMember: 5000, unresponsiveApi: 3000, clock: 15_000 };
 
 /**
  * Returns all warnings about an LXD or Incus lab.
@@ -46,7 +46,7 @@ export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
     ...nonMemberWarnings(facts, hasPersisted),
     ...leftoverWarnings(facts),
     ...pendingJoinWarnings(facts, hasPersisted),
-    ...clockWarnings(facts),
+    ...clockWarnings(facts, hasPersisted),
     ...listLxdDiagnoses(facts, hasPersisted),
   ];
 }
@@ -90,12 +90,18 @@ function adviseOnUnresponsiveApi(
 
 /**
  * Warns of clock skew that a member has reported. Each member compares its clock with the time in every heartbeat, and
- * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0).
+ * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0). A heartbeat that a partition has delayed looks the
+ * same, until the next one. The leader gets no next one, so its own report is out of date.
  */
-function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
+function clockWarnings(
+  { evidence, sources, database }: LxdWarningFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  const { leader } = getQuorum(database);
   // Members report failed heartbeats and clock skew. Only a failed heartbeat has a `failedNode`.
   return evidence.productWarnings
     .filter(({ node, failedNode }) => failedNode === null && evidence.members.some((member) => member.node === node))
+    .filter(({ node }) => node !== leader && hasPersisted(`clock ${node}`, debounceMs.clock))
     .map(({ node, text }) => ({
       code: 'member/clock',
       message: `The clock of ${node} differs from the leader's. ${sources.productName} can then report working members as Offline.`,

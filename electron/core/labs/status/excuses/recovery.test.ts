@@ -161,14 +161,17 @@ it("excuses another node's daemon that is still looking for the leader", () => {
   expect(view.warnings[0]?.recoversFrom).toBe('start');
 });
 
-it("takes a client's timeout on another server for an effect of the fault, but only just after it", () => {
-  const timeout: Warning = { code: 'client/unreachable', message: '', ...unknown, node: 'node-1', database: 'nb' };
-  const nodes = afterKill();
-  nodes.explainWarnings(viewAt(1000, [], { since: start }, healthy));
-  const getCause = (ms: number) =>
-    nodes.explainWarnings(viewAt(ms, [timeout], { since: start })).warnings[0]?.recoversFrom;
-  expect([getCause(8000), getCause(11_000)]).toEqual(['start', undefined]);
-});
+it.for(['client/unreachable', 'client/refused'] as const)(
+  'takes %s elsewhere for an effect, just after a fault',
+  (code) => {
+    const timeout: Warning = { code, message: '', ...unknown, node: 'node-1', database: 'nb' };
+    const nodes = afterKill();
+    nodes.explainWarnings(viewAt(1000, [], { since: start }, healthy));
+    const getCause = (ms: number) =>
+      nodes.explainWarnings(viewAt(ms, [timeout], { since: start })).warnings[0]?.recoversFrom;
+    expect([getCause(8000), getCause(11_000)]).toEqual(['start', undefined]);
+  },
+);
 
 it("excuses a product's warning about a host, unlike the engine's", () => {
   const about = (code: Warning['code']): Warning => ({ code, message: '', node: 'node-1', peers: [] });

@@ -6,7 +6,7 @@ import { listSubjects, type RecoveryCause, type Warning } from '../../../../../s
 import { omitKeys } from '../../../../../shared/omit-keys.ts';
 import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
-import { isServerDownWarning } from '../../../../../shared/verdict/warning-kinds.ts';
+import { isClientWarning, isServerDownWarning } from '../../../../../shared/verdict/warning-kinds.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
 import type { Excuse } from './excuse.ts';
 
@@ -18,8 +18,8 @@ const periodsMs = {
   reconnect: 30_000,
   /** A warning with a cause of its own, since a node's programs start one after the other. */
   other: 15_000,
-  /** A client's timeout on any server. Its attempt may have begun during the fault, and waited for that node. */
-  clientTimeout: 10_000,
+  /** A client's failure on any server. Its attempt may have begun during the fault, and waited for that node. */
+  clientFailure: 10_000,
   /** Anything, if the node was not seen down. It may have been healthy since, and then have got a real fault. */
   unseenStart: 15_000,
 };
@@ -58,11 +58,11 @@ export class Recovery {
       const isHealthy = computeVerdict(view, view.at).healthy;
       for (const one of returns) one.hasCaughtUp ||= isHealthy || worksInDegradedLab(view, one.node);
     }
-    const isLateTimeout = (one: Return, { code, isCauseUnknown }: Warning) =>
-      code === 'client/unreachable' && isCauseUnknown === true && getAgeMs(one) <= periodsMs.clientTimeout;
+    const isLateFailure = (one: Return, warning: Warning) =>
+      isClientWarning(warning) && warning.isCauseUnknown === true && getAgeMs(one) <= periodsMs.clientFailure;
     const canCause = (one: Return, warning: Warning) =>
       one.hasCaughtUp
-        ? isLateTimeout(one, warning) ||
+        ? isLateFailure(one, warning) ||
           (one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect)
         : isSymptom(warning) || (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
     const active = returns.filter((one) => !one.hasCaughtUp || view.warnings.some((warning) => canCause(one, warning)));
@@ -83,7 +83,7 @@ export class Recovery {
       explains: (warning, isCausedByNodes) =>
         active.some(
           (one) =>
-            (isCausedByNodes || (hasServer && (seeksLeader(warning) || isLateTimeout(one, warning)))) &&
+            (isCausedByNodes || (hasServer && (seeksLeader(warning) || isLateFailure(one, warning)))) &&
             canCause(one, warning),
         ),
       reword: (warning) => {
