@@ -280,7 +280,12 @@ export class LiveRun {
    * @param namesToRemove the names of the objects that should have been removed; by default everything of the lab
    */
   async #checkRemoval(before: LabInventory, startedAt: number, namesToRemove?: ReadonlySet<string>): Promise<void> {
-    const after = await takeInventory(this.deps.engine, this.lab);
+    const { engine } = this.deps;
+    const found = await takeInventory(engine, this.lab);
+    // Another process that watches the lab may have started a sidecar meanwhile.
+    const lateSidecars = this.kind === 'destroy' ? found.sidecars.filter((one) => !before.sidecars.includes(one)) : [];
+    await Promise.allSettled(lateSidecars.map((name) => engine.sidecars.remove(name)));
+    const after = lateSidecars.length === 0 ? found : await takeInventory(engine, this.lab);
     // Snapshots that the plan keeps on purpose are not leftovers.
     const leftovers = this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after;
     const comparison = compareInventories(before, leftovers, this.record);
