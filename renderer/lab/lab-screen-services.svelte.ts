@@ -149,9 +149,11 @@ export class LabScreenServices {
   /**
    * Shows and focuses a terminal on a node, and types a command into it, without pressing Enter.
    * @param command empty to type nothing
-   * @param busyTerminalKeys the terminals that must not receive the command
+   * @param busyTerminalKeys the terminals that must not receive the command. By default, those that run a program
    */
-  readonly typeInto = (node: string, command: string, busyTerminalKeys: readonly string[] = []): void => {
+  readonly typeInto = (node: string, command: string, busyTerminalKeys?: readonly string[]): void => {
+    if (busyTerminalKeys === undefined && command !== '' && this.dock.tabs.shells.some((one) => one.node === node))
+      return void this.dock.listBusyShells(node).then((keys) => this.typeInto(node, command, keys));
     this.lab.updateLayout({ dockShown: true });
     const session = this.dock.openShell(node, busyTerminalKeys);
     if (command !== '') session.sendCommand(command);

@@ -127,6 +127,21 @@ export class DockState {
     return session;
   }
 
+  /** Lists the keys of a node's shells in which a program runs, such as psql. A shell that cannot be asked is idle. */
+  async listBusyShells(node: string): Promise<readonly string[]> {
+    const keys = this.#storedTabs.shells.filter((shell) => shell.node === node).map(({ key }) => key);
+    const commands = await Promise.all(keys.map((key) => this.#findRunningCommand(key)));
+    return keys.filter((_, index) => commands[index] !== null);
+  }
+
+  async #findRunningCommand(key: string): Promise<string | null> {
+    const session = this.sessions.get(key);
+    const terminalId = session?.state === 'open' || session?.state === 'waiting' ? session.terminalId : null;
+    if (terminalId === null) return null;
+    const result = await this.client.call('terminal.busy', { terminalId }).catch(() => null);
+    return result?.busy === true ? result.command : null;
+  }
+
   /** Opens another shell on a node. */
   openNewShell(node: string): ShellSession {
     const key = crypto.randomUUID();
@@ -177,11 +192,8 @@ export class DockState {
     const session = this.sessions.get(key);
     const terminalId = session?.terminalId ?? null;
     if (session !== undefined && terminalId !== null && (session.state === 'open' || session.state === 'waiting')) {
-      // If the check fails, close without asking: no more than a shell is lost.
-      const { busy, command } = await this.client
-        .call('terminal.busy', { terminalId })
-        .catch(() => ({ busy: false, command: '' }));
-      if (busy) {
+      const command = await this.#findRunningCommand(key);
+      if (command !== null) {
         const isConfirmed = await this.app.questions.confirm({
           title: words.title(session.node),
           lead: words.lead,
