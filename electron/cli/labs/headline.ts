@@ -4,8 +4,9 @@ import {
   listWarningsWithEarlierSteps,
 } from '../../../shared/incident/advised-repairs.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { translateCommandLine } from '../../../shared/shell/translate-line.ts';
-import type { Remedy } from '../../../shared/verdict/remedy.ts';
+import { getRemedyKey, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { summariseVerdict, type VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
@@ -53,8 +54,9 @@ export const formatHeadlineText = ({ text, detail }: Pick<Verdict, 'text' | 'det
 type LabWithRepairs = Pick<LabView, 'name' | 'warnings'> & HeadlineWithRepairs;
 
 /**
- * Formats the headline, followed by the numbered repairs and the command that runs one. The repairs are alternatives,
- * not consecutive steps. If a repair only works after another step, such as an edit, its line has the whole advice.
+ * Formats the headline, followed by the numbered repairs and the command that runs one. Those after `or` are
+ * alternatives, not consecutive steps.
+ * If a repair only works after another step, such as an edit, its line has the whole advice.
  * @param causes the lines between the headline and the repairs
  */
 export function formatHeadlineWithRepairs(lab: LabWithRepairs, causes: readonly string[] = []): string[] {
@@ -69,8 +71,24 @@ export function formatHeadlineWithRepairs(lab: LabWithRepairs, causes: readonly 
   ];
 }
 
+/** Whether a repair is the first one, or is advised for a root cause for which no earlier one is. */
+function isForFurtherFault({ warnings, repairs }: LabWithRepairs, { number, remedy }: NumberedRepair): boolean {
+  const isAdvisedBy = (warning: Warning, one: Remedy) =>
+    warning.remedies?.some((own) => getRemedyKey(own) === getRemedyKey(one)) === true;
+  const earlier = repairs.slice(0, number - 1);
+  const causes = warnings.filter(
+    (one) => one.followsFrom === undefined && one.node !== undefined && isAdvisedBy(one, remedy),
+  );
+  const concerns = (one: Remedy, node?: string) =>
+    ('node' in one && one.node === node) || ('nodes' in one && one.nodes.includes(node ?? ''));
+  return (
+    number === 1 ||
+    causes.some((cause) => !earlier.some((one) => isAdvisedBy(cause, one.remedy) || concerns(one.remedy, cause.node)))
+  );
+}
+
 function formatRepair(lab: LabWithRepairs, repair: NumberedRepair): string[] {
-  const label = `  ${repair.number === 1 ? 'fix' : ' or'} ${repair.number}: `;
+  const label = `  ${isForFurtherFault(lab, repair) ? 'fix' : ' or'} ${repair.number}: `;
   const risks = repair.risk === undefined ? [] : [`${' '.repeat(label.length)}${repair.risk}`];
   const advice = listWarningsWithEarlierSteps(lab, repair.remedy)[0]?.fix;
   const steps = advice === undefined ? describeRepair(repair) : withRepairNumbers(lab, advice);
