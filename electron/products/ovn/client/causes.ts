@@ -1,3 +1,4 @@
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { hasElections } from '../../../../shared/model/replication.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice, type Remedy } from '../../../../shared/verdict/remedy.ts';
@@ -126,7 +127,10 @@ function suggestWritableConnection(server: FailedServer, listeners: OvsdbListene
  * Advises adding a remote on the client's port, in the way in which the recipe configures listeners. Null if the port
  * has a remote, or if a cluster manager decides on the listeners.
  */
-function suggestMissingRemote(server: FailedServer, listeners: OvsdbListeners): Advice | null {
+function suggestMissingRemote(
+  server: FailedServer,
+  listeners: OvsdbListeners,
+): (Advice & Pick<Warning, 'followsFrom'>) | null {
   const { address, database, clients } = server;
   const [protocol, , port] = address.split(':');
   const isOnPort = (remote: string) => getRemotePort(remote) === port;
@@ -143,11 +147,12 @@ function suggestMissingRemote(server: FailedServer, listeners: OvsdbListeners): 
     return adviseAddRemote(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
   // `set-connection` replaces all rows, so the existing targets are repeated.
   const targets = [...tableTargets, `p${protocol}:${port}`];
-  return adviseTyping(
-    server,
-    introduction,
-    `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`,
-  );
+  const command = `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`;
+  // The table is replicated, so the warning about one server stands for those about the others.
+  return {
+    ...adviseTyping(server, introduction, command),
+    followsFrom: { code: 'client/unreachable', database: database.id },
+  };
 }
 
 /**
