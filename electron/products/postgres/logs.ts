@@ -35,6 +35,9 @@ export const postgresServerLog: LogFile = {
       // The observer connects as postgres to the database postgres, and retries several times a second.
       'postgres@postgres FATAL:  the database system is',
       'postgres@postgres FATAL:  terminating connection due to administrator command',
+      // The test client tries each server, and its table only exists while it runs.
+      'ERROR:  cannot execute * in a read-only transaction',
+      'ERROR:  relation "quorate_canary" does not exist',
       // A probe that times out or is cancelled hangs up.
       'LOG:  could not receive data from client: Connection reset by peer',
       'LOG:  could not send data to client: Broken pipe',

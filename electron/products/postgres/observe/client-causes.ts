@@ -1,4 +1,4 @@
-import type { Advice } from '../../../../shared/verdict/remedy.ts';
+import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { ClientFailure } from '../../../core/observers/client-probe.ts';
 import { explainError, adviseUnknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
@@ -30,6 +30,7 @@ export interface RefusalContext {
 export function adviseOnClientError(
   { node, address, quote, error }: ClientFailure,
   { clients, report, primary }: Omit<RefusalContext, 'report'> & { readonly report: ServerReport | null },
+  labName: string,
 ): Advice {
   // A server that locks the observer out has no report.
   const adviseFromReport = (getAdvice: (context: RefusalContext) => Advice | null) =>
@@ -72,7 +73,14 @@ export function adviseOnClientError(
         fix: `The sessions on ${node} have reached max_connections. End some of those in pg_stat_activity.`,
       }),
     },
-    { pattern: /^(?:database|role) "\w+" does not exist/, advice: () => recreateAdvice },
+    {
+      pattern: /^(?:database|role) "\w+" does not exist/,
+      // A server says the same about a database that its catalog lists, but whose folder is missing.
+      advice: ([text]) =>
+        text.startsWith('database') && report?.databases.some((one) => one.name === name) === true
+          ? adviseOnLostFiles(labName, node, primary)
+          : recreateAdvice,
+    },
     {
       pattern: /is not currently accepting connections/,
       advice: () => adviseSql('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
@@ -184,3 +192,15 @@ function adviseOnPasswordError({ clients, report, primary }: RefusalContext): Ad
     `psql -c "ALTER ROLE ${name} PASSWORD '$(${printPasswordCommand})'"`,
   );
 }
+
+const adviseOnLostFiles = (labName: string, node: string, primary: string): Advice =>
+  node === primary
+    ? {
+        fix: `The files of that database are missing on ${node}. Promote a standby that has them, or restore a backup.`,
+      }
+    : advise(labName, `The files of that database are missing there. Copy everything from ${primary}`, {
+        do: 'action',
+        action: 'rejoin',
+        node,
+        settings: { how: 'copy' },
+      });

@@ -68,7 +68,11 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     attempt: createClientAttempt(clients),
     // While no primary is known, only a server that might be it is probed.
     explainFailure: (failure) =>
-      adviseOnClientError(failure, { clients, report: findReport(failure.node), primary: primary ?? failure.node }),
+      adviseOnClientError(
+        failure,
+        { clients, report: findReport(failure.node), primary: primary ?? failure.node },
+        lab.request.name,
+      ),
     canRunOn,
   });
   return (database, latestServers, hasPersisted) => {
