@@ -678,6 +678,7 @@ routine:
   - 'LOG:  checkpoint '
   - 'LOG:  restartpoint '
   - 'LOG:  recovery restart point at'
+  - 'ERROR:  cannot execute * in a read-only transaction'
   - 'INFO: no action. I am'
   - 'INFO: PAUSE: no action. I am'
   - '"msg":"finished scheduled compaction"'
@@ -709,6 +710,8 @@ causes:
     sentence: Correct that where it is set, with patronictl edit-config, in /etc/patroni/config.yml or with ALTER SYSTEM. Until then, PostgreSQL may not start again.
   - pattern: [Pending restart (, 'pending_restart: ']
     sentence: Apply it with patronictl restart, or undo the change.
+  - pattern: [maximum_lag_on_failover is, My wal position exceeds maximum replication lag]
+    sentence: Patroni only promotes a standby that lags by at most maximum_lag_on_failover bytes. Raise it with patronictl edit-config, or accept the loss with patronictl failover.
   - pattern: its connect_address is
     sentence: The other members use that address, and reach themselves, so a switchover fails. Put the node's own address into /etc/patroni/config.yml, and reload Patroni.
   - pattern: 'checksum_failures: '
@@ -948,6 +951,13 @@ troubles:
     stage: [{ run: patronictl edit-config --force -s ttl=3000 }]
     says: lasts 3000 s
     expect: followers
+  no-lag-allowed:
+    title: Every standby lags too much for a failover
+    stage: [{ run: patronictl edit-config --force -s maximum_lag_on_failover=-1 }]
+    says: maximum_lag_on_failover is -1
+    expect: followers
+    mend: [{ run: patronictl edit-config --force -s maximum_lag_on_failover=1048576 }]
+    leavesNoTrace: true
   wrong-etcd:
     title: A standby has a wrong port for etcd
     stage: [{ on: follower, run: sed -i /^etcd3/s/2379/2397/g /etc/patroni/config.yml && systemctl restart patroni }]

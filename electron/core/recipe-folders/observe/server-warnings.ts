@@ -139,10 +139,12 @@ function diagnoseUnresponsive(
 ): WarningDraft | null {
   const { lab, recipeFile, database, causeMatcher } = facts;
   const symptom = facts.collectSymptom(node);
+  // A failover manager can be the service that runs the server.
+  const isRunByManager = symptom.service !== null && symptom.service === database.promotedBy?.toLowerCase();
   if (isCrashing)
     return {
       code: 'replica/crashing',
-      message: `${database.short} keeps crashing on ${node}.`,
+      message: `${isRunByManager ? database.promotedBy : database.short} keeps crashing on ${node}.`,
       ...causeMatcher.getAdvice(symptom),
     };
   if (failure !== null) {
