@@ -242,6 +242,8 @@ export class LabState {
   get presentTime(): number {
     return secondsClock.now + this.#clockSkewMs;
   }
+  /** The present time as of the clock's last tick, for texts that must show the same duration. Only for rendering. */
+  readonly tickTime = $derived.by(() => this.presentTime);
 
   /** The names of the selected nodes, in the order in which they were selected. */
   get selectedNodes(): readonly string[] {

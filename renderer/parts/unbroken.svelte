@@ -6,8 +6,8 @@
   }
   let { text }: Props = $props();
 
-  /** Matches a duration (`1.5 ms`), a word with a hyphen (`node-2`), or an address with a port (`10.0.0.1:6641`). */
-  const unbreakablePattern = /(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*)/;
+  /** Matches a duration (`1.5 ms`), a word with a hyphen (`node-2`), an address with a port, or a long path. */
+  const unbreakablePattern = /(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*|\/\S{28,})/;
   const parts = $derived(text.split(unbreakablePattern));
   /** `split` puts the matches of the pattern at the odd indices. */
   const isUnbreakable = (partIndex: number) => partIndex % 2 === 1;

@@ -24,6 +24,7 @@ it.each<[string | undefined, readonly Partial<WritingView>[]]>([
   ['Writes stopped for 49.2 s; 37 lost', [{ lost: 5 }, { lastPause: outage, lost: 42, atRisk: 3 }]],
   ['Writes stopped for at least 49.2 s; none lost', [{ startedAt: 10_001, lastPause: outage }]],
   ['Writes stopped for 49.2 s; 9 at risk', [{ atRisk: 9 }, { lastPause: outage, lost: null, atRisk: null }]],
+  ['Writes stopped for 49.2 s; 13 at risk', [{ atRisk: 1 }, { lastPause: outage, lost: null, atRisk: 13 }]],
   ['Writes went on, but 1 was lost', [{}, { lost: 1 }]],
   [
     'Writes stopped 2 times, the longest for 49.2 s; none lost',

@@ -36,7 +36,7 @@ export function updateClientOutcome(
   const failing = clients.filter(({ writes }) => isOpen && someClientWrites && writes === 'failed');
   const isChecked = writing.lost !== null && writing.unchecked === 0 && writing.acknowledged > 0;
   // Writes stay at risk until a check says otherwise.
-  const atRisk = (isChecked ? writing.atRisk : null) ?? (previous?.atRisk || null);
+  const atRisk = (isChecked ? writing.atRisk : writing.atRisk || null) ?? (previous?.atRisk || null);
   return {
     sessionAt: startedAt,
     lostBefore,
@@ -64,15 +64,20 @@ function findLostBefore(previous: ClientOutcome | null, { startedAt, lost, spans
  * Says what the client has suffered, e.g. `Writes stopped for 49.2 s; none lost`. Null if no write has failed or was
  * lost.
  * @param getNow only called during an outage
+ * @param canOtherSideWrite whether a client on another side of a partition writes at present
  */
-export function describeClientOutcome(outcome: ClientOutcome, getNow: () => Millis): string | null {
+export function describeClientOutcome(
+  outcome: ClientOutcome,
+  getNow: () => Millis,
+  canOtherSideWrite = false,
+): string | null {
   const { outages, failedOn, lost, atRisk, isPartial } = outcome;
   const lostText = `${lost.toLocaleString('en-US')} lost`;
   const format = (outage: WritePause, now: Millis) =>
     `${isPartial ? 'at least ' : ''}${formatOutageDuration(measureOutage(outage, now), outage.to === null)}`;
   const ongoing = outages.find(({ to }) => to === null);
   if (ongoing !== undefined) {
-    const side = failedOn.length === 0 ? '' : ' on one side';
+    const side = canOtherSideWrite ? ' on one side' : '';
     return `Writes have stopped${side} for ${format(ongoing, getNow())}${lost > 0 ? `; ${lostText}` : ''}`;
   }
   let fate = atRisk === null ? '' : `; ${atRisk === 0 ? 'none lost' : `${atRisk.toLocaleString('en-US')} at risk`}`;

@@ -71,9 +71,9 @@ function isPartlyRepaired(earlier: StoryFault, later: AttributedFault, now: Mill
   return earlier.kind === 'links' && earlier.act !== undefined && (hasLostAct || !isDuringAct(earlier.act, now));
 }
 
-/** A warning that was brief, or may have followed from a fault of a node or link, is forgotten when it ends. */
+/** A warning that was brief, or may have followed from another fault, is forgotten when it ends. */
 function isWorthTelling(fault: StoryFault, all: readonly AttributedFault[], now: Millis): boolean {
   if (fault.kind !== 'warning' || fault.act !== undefined) return true;
-  const mayBeEffect = isAftermath(fault) && all.some(({ kind }) => kind !== 'warning');
+  const mayBeEffect = isAftermath(fault) && all.some((other) => other.kind !== 'warning' || !isAftermath(other));
   return !mayBeEffect && now - (fault.seenAt ?? now) >= changeSettleMs;
 }

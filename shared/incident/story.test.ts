@@ -105,3 +105,8 @@ it('counts what is wrong with a stopped node as a part of its fault', () => {
     warnings,
   ]);
 });
+
+it('forgets the bare headline once its cause is known', () => {
+  const unexplained: LabView = { ...degraded, warnings: [{ code: 'lab/at-risk', message: 'Cannot lose a node.' }] };
+  expect(play([unexplained, unexplained, unexplained, failed]).at(-1)).not.toContain('Cannot lose');
+});

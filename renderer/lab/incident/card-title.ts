@@ -21,9 +21,10 @@ export function buildCardTitle(
   analysis: FaultAnalysis & { readonly verdict: Verdict },
   story: Story | null,
   getNow: () => Millis,
+  canOtherSideWrite = false,
 ): CardTitle {
   const client = story?.client ?? null;
-  const suffering = client === null ? null : describeClientOutcome(client, getNow);
+  const suffering = client === null ? null : describeClientOutcome(client, getNow, canOtherSideWrite);
   if (story === null || story.phase === 'fault') {
     const state = describeState(view, analysis);
     return suffering === null ? { title: state, subtitle: null } : { title: suffering, subtitle: state };

@@ -48,7 +48,7 @@ function listWriteChanges({ lab, writePauses }: StoryInput, since: Millis): read
         outage,
       };
       const hasEarlierCause = from < since - changeSettleMs;
-      const text = hasEarlierCause ? words.writesResumedAfterEarlierOutage : words.writesResumed;
+      const text = words.writesResumed;
       const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok', outage }];
       return hasEarlierCause ? resumption : [stop, ...resumption];
     });

@@ -132,9 +132,7 @@ it('keeps the outage when a shorter one follows it', () => {
 
 it('does not blame a fault for an outage that began long before it', () => {
   const rows = tell(buildLab([killed(10)]), failover(16), [kill], { from: at(3), to: at(27) });
-  expect(rows.filter((row) => row.includes('Writes'))).toEqual([
-    '+17 Writes resumed after an outage that began earlier',
-  ]);
+  expect(rows.filter((row) => row.includes('Writes'))).toEqual(['+17 Writes resumed after 24.0\u00A0s']);
 });
 
 it('has a takeover above the first write after it, even if the client noticed it first', () => {

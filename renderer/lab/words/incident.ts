@@ -49,7 +49,6 @@ export const incidentWords = {
       writesStopped: 'Writes stopped',
       writesResumed: 'Writes resumed',
       writesResumedAfter: (duration: string) => `Writes resumed after ${duration}`,
-      writesResumedAfterEarlierOutage: 'Writes resumed after an outage that began earlier',
       became: (node: string, role: string, isAgain: boolean) => `${node} became ${role}${isAgain ? ' again' : ''}`,
       /** @param databases empty if the lab has only one */
       secondPrimary: (noun: string, databases: readonly string[]) =>

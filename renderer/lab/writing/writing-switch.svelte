@@ -26,7 +26,7 @@
       return { text: isWide ? words.waitReasons[waitsFor] : words.waiting, tip: words.waitReasons[waitsFor] };
     // `outage` is the latest period without an acknowledged write.
     if (outage === null) return null;
-    const outageMs = measureOutage(outage, lab.presentTime);
+    const outageMs = measureOutage(outage, lab.tickTime);
     if (outage.to !== null) return { text: words.lastOutage(outageMs), tip: words.lastOutageTip };
     // If some client can still write, only one side of a partition is failing.
     const canSomeClientWrite = activeWriting.clients.some(({ writes }) => writes === 'acknowledged');
