@@ -264,17 +264,6 @@ const standbyTroubles: readonly Trouble[] = [
     leavesNoTrace: true,
   },
   {
-    name: 'database-files-lost',
-    title: "A standby has lost the folder of the clients' database",
-    stage: [
-      {
-        on: 'follower',
-        run: `export folder=$(psql -Atc "SELECT current_setting('data_directory') || '/base/' || max(oid) FROM pg_database") && ${asPostgresScript('rm -r "$folder"')}`,
-      },
-    ],
-    says: { about: 'follower', code: 'client/refused', texts: ['files of that database are missing'] },
-  },
-  {
     name: 'no-wal-senders',
     title: 'The primary allows no WAL senders',
     stage: [{ on: 'leader', run: `${alterSystemScript('max_wal_senders = 0')} && ${restartServerScript}` }],
