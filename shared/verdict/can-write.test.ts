@@ -97,7 +97,7 @@ describe('clusters that were killed and written to', () => {
       buildVerdictInput([sentinel(['up', 'silent', 'up']), valkey()]),
       [1],
       'no-promotion',
-      'Can lose only node-3',
+      'Can lose only node-2 or node-3',
     ],
     ['Valkey that needs all Sentinels', buildVerdictInput([sentinel(up(3), 3), valkey()]), [1], 'no-promotion', others],
     ['Valkey without a majority of Sentinels', buildVerdictInput([sentinel(up(3)), valkey()]), [2, 3], null, any],

@@ -50,7 +50,7 @@ it('keeps a symptom of a slow link, but advises no restart', () => {
   expect(listRepairs(lab, [])).toEqual([{ do: 'heal' }]);
 });
 
-it('heals a split before it gives up a side, unless a manager would choose the side', () => {
+it('heals a split before it gives up a side, with a caution if a manager would choose the side', () => {
   const warnings = [about('database/split', 'node-1')];
   const split = activeBackup(['active', 'active', 'backup'], 2);
   expect(listRepairs(buildViewWithLinkFaults([split], partitionFaults([1], [2, 3]), { warnings }), [])).toEqual([
@@ -58,7 +58,7 @@ it('heals a split before it gives up a side, unless a manager would choose the s
   ]);
   expect(
     listRepairs(buildViewWithLinkFaults([{ ...split, promotedBy: 'Pacemaker' }], partitionFaults([1], [2, 3])), []),
-  ).toEqual([]);
+  ).toEqual([{ do: 'heal', caution: expect.stringContaining('Pacemaker keeps the writes of one') as string }]);
 });
 
 it('has a warning for each kind of fault and each port, the cuts first', () => {

@@ -152,8 +152,10 @@ function selectNodesToList(expendable: readonly string[], lab: VerdictInput, cel
   const nodesWorthNaming = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (nodesWorthNaming.length === 0) return [];
   // A partly cut-off voter can count as having lost its vote, but may still help to elect the next leader, e.g. in a
-  // ring partition. It is listed too, because users would otherwise think that the lab cannot lose it.
-  return expendable.filter((node) => nodesWorthNaming.includes(node) || isPartlyCutOff(node, lab));
+  // ring partition. It is listed too, because users would otherwise think that the lab cannot lose it. So is a node
+  // that has lost its vote in one database and still works in another.
+  const isWorking = (node: string) => cells.some(({ quorum }) => quorum.voting.includes(node));
+  return expendable.filter((node) => nodesWorthNaming.includes(node) || isWorking(node) || isPartlyCutOff(node, lab));
 }
 
 /**
