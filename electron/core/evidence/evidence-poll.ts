@@ -15,6 +15,9 @@ export interface EvidenceSource {
 /** How long a first read holds up a single inspection of the lab. */
 export const patienceMs = 5000;
 
+/** The pause after the first read that finds only gaps, e.g. just before a deploy records its baseline. It doubles. */
+const firstRetryMs = 2000;
+
 interface Reading {
   /** Identifies the node's container and state. */
   readonly stateKey: string;
@@ -66,6 +69,7 @@ export class EvidencePoll {
       if (hasChanged) this.onChange();
     };
     const reportDelay = () => publish({ gaps: [`The ${subject} of ${node.node} have not been read yet.`] });
+    let retryMs = firstRetryMs;
     const poller = new Poller(async (signal) => {
       let isFinal = node.state !== 'running';
       const part = await read(node, signal).catch((thrown: unknown): EvidencePart => {
@@ -74,7 +78,11 @@ export class EvidencePoll {
       });
       clearTimeout(patienceTimer);
       if (!signal.aborted) publish(part);
-      return isFinal ? null : intervalMs;
+      if (isFinal) return null;
+      if ((part.gaps ?? []).length === 0 || (part.changes ?? []).length > 0) return intervalMs;
+      const pauseMs = Math.min(retryMs, intervalMs);
+      retryMs = 2 * pauseMs;
+      return pauseMs;
     });
     const patienceTimer = setTimeout(reportDelay, patienceMs * (node.timeoutFactor ?? 1)).unref();
     const reading: Reading = { stateKey: getStateKey(node), poller, patienceTimer, part: null };
