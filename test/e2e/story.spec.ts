@@ -86,7 +86,7 @@ async function playStory(
   // A client beside a primary that is cut off can go on, and LXD can wait for a paused leader for as long as it lasts.
   const outcome = lastsUntilRepair
     ? /^Writes (have stopped.* \d\d\ss|failed on)/
-    : /^Writes (stopped|failed|went on|have stopped for 1\smin)/;
+    : /^Writes (stopped|failed|went on|have stopped for [6-9]\d\ss)/;
   // On a busy machine, a fast election is no longer than a slow write, so the client may not have suffered at all.
   const unnoticedElection = incident
     .filter({ hasText: /became the leader.*The cluster accepts writes/ })
