@@ -318,6 +318,8 @@ causes:
     repair: free-space
   - pattern: still has force-new-cluster
     sentence: Delete that line from /etc/etcd.yaml. etcd needs no restart for that.
+  - pattern: its write-ahead log in*is gone
+    sentence: etcd still writes to the deleted file. Replace this member while the others have a quorum.
   - pattern: larger than the quota of this member
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only

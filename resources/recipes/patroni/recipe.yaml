@@ -766,6 +766,8 @@ causes:
     sentence: The data of a member of etcd differs from that of the others. Find it with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
   - pattern: still has force-new-cluster
     sentence: Delete that line from /etc/etcd.yaml. etcd needs no restart for that.
+  - pattern: its write-ahead log in*is gone
+    sentence: etcd still writes to the deleted file. Replace this member while the others have a quorum.
   - pattern: larger than the quota of this member
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only

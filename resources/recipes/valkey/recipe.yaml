@@ -504,7 +504,7 @@ causes:
   - pattern: has the flag s_down
     sentence: That Sentinel gets no valid reply to its PING there. Check the address, the firewall and the password. SENTINEL RESET makes it forget a server that is gone.
   - pattern: [OOM command not allowed, more data than its maxmemory]
-    sentence: With the policy noeviction, a primary refuses writes above its memory limit. Raise maxmemory, delete keys, or choose a maxmemory-policy that evicts.
+    sentence: A primary refuses writes above its memory limit if it can evict nothing. Raise maxmemory, delete keys, or check the maxmemory-policy.
   - pattern: NOREPLICAS
     sentence: The primary has fewer replicas in sync than its min-replicas-to-write. Bring them back, or lower that setting.
   - pattern: [Unable to AUTH to, PRIMARY aborted replication with an error*NOAUTH, Unexpected reply to PSYNC*NOAUTH]
