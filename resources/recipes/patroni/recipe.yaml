@@ -815,10 +815,22 @@ troubles:
     leavesNoTrace: true
   local-api-address:
     title: A standby gives 127.0.0.1 as the address of its API
-    stage: [{ on: follower, run: 'sed -i "/^restapi/s/$address/127.0.0.1/" /etc/patroni/config.yml && pkill -HUP -x patroni' }]
+    stage:
+      [
+        {
+          on: follower,
+          run: 'sed -i "/^restapi/s/$address/127.0.0.1/" /etc/patroni/config.yml && pkill -HUP -x patroni',
+        },
+      ]
     about: follower
     says: [connect_address is 127.0.0.1, switchover fails]
-    mend: [{ on: follower, run: 'sed -i "/^restapi/s/127.0.0.1/$address/" /etc/patroni/config.yml && pkill -HUP -x patroni' }]
+    mend:
+      [
+        {
+          on: follower,
+          run: 'sed -i "/^restapi/s/127.0.0.1/$address/" /etc/patroni/config.yml && pkill -HUP -x patroni',
+        },
+      ]
     leavesNoTrace: true
   etcd-corrupt:
     title: etcd has raised the alarm CORRUPT

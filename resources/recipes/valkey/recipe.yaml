@@ -712,7 +712,13 @@ troubles:
     leavesNoTrace: true
   config-renamed:
     title: The replicas have renamed the command CONFIG
-    stage: [{ on: followers, run: echo rename-command CONFIG ADMINCONFIG >>/etc/valkey/valkey.conf && systemctl restart valkey }]
+    stage:
+      [
+        {
+          on: followers,
+          run: echo rename-command CONFIG ADMINCONFIG >>/etc/valkey/valkey.conf && systemctl restart valkey,
+        },
+      ]
     about: followers
     says: [lacks the command CONFIG, rename-command]
     expect: followers
@@ -720,7 +726,10 @@ troubles:
   wrong-announced-address:
     title: A replica announces the address of the other one
     stage:
-      - { on: follower, run: 'echo "replica-announce-ip $otherAddress" >>/etc/valkey/valkey.conf && systemctl restart valkey' }
+      - {
+          on: follower,
+          run: 'echo "replica-announce-ip $otherAddress" >>/etc/valkey/valkey.conf && systemctl restart valkey',
+        }
       - { on: follower, run: 'until valkey-cli INFO replication | grep link_status:up; do sleep 1; done' }
       - { on: all, run: valkey-cli -e -p 26379 SENTINEL RESET lab }
     about: follower
