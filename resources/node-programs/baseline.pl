@@ -115,11 +115,13 @@ sub create_entry {
 }
 
 # Returns the entries below these roots by path, without the contents of files. It goes breadth first, so that a limit
-# leaves out the deepest ones. Only a root may be a link that is followed, and mounts below it are not entered.
+# leaves out the deepest ones. Only a root may be a link that is followed, and mounts below it are not entered. It leaves
+# out the entries for whose path and status `$omits` returns true.
 sub walk {
+  my ($omits, @roots) = @_;
   my %entries;
-  my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @_;
-  for (@_) {
+  my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @roots;
+  for (@roots) {
     my ($zone, $root) = split /:/, $_, 2;
     my @status = @{ retry_as(find_owner($root), sub { my @found = stat $root; @found ? \@found : undef }) // [] };
     if (!@status) {
@@ -138,7 +140,7 @@ sub walk {
       $room -= keys %$children;
       $entry->{state} = 'listed';
       $entry->{is_empty} = !%$children;
-      for my $name (grep { !$is_root{"$path/$_"} } sort keys %$children) {
+      for my $name (sort grep { !$is_root{"$path/$_"} && !$omits->("$path/$_", $children->{$_}) } keys %$children) {
         push @queue, $entries{"$path/$name"} = create_entry("$path/$name", $zone, $depth + 1, $children->{$name});
       }
     }
@@ -163,7 +165,7 @@ sub write_atomically {
 
 sub record {
   my $now_ms = qx(date +%s%3N);
-  my $entries = walk(@given_roots);
+  my $entries = walk(sub { 0 }, @given_roots);
   my @strings = ($format, join("\0", @given_roots), int($now_ms / 1000));
   my $room = MAX_STORED_BYTES;
   for my $entry (map { $entries->{$_} } sort keys %$entries) {
@@ -180,15 +182,22 @@ sub record {
   write_atomically("$store/time", $now_ms);
 }
 
-# Returns the roots, the time and the entries of the baseline. Exits if there is no usable one.
+# Returns the roots, the time and the fields of the baseline, with the index at which each path's fields begin. Exits if
+# there is no usable one.
 sub read_baseline {
   exit NO_BASELINE if !-e "$store/time";
   my ($name, $roots, $time, @strings) = eval { unpack '(N/a)*', read_file("$store/files") // '' };
   my $end = pop @strings;
   exit DAMAGED_BASELINE if !defined $end || $name ne $format || $end ne $format || @strings % @fields;
-  my %entries;
-  while (my @values = splice @strings, 0, scalar @fields) { @{ $entries{ $values[0] } }{@fields} = @values }
-  return { roots => [split /\0/, $roots], time => $time, entries => \%entries };
+  my %index_by_path = map { $strings[$_ * @fields] => $_ * @fields } 0 .. @strings / @fields - 1;
+  return { roots => [split /\0/, $roots], time => $time, values => \@strings, index_by_path => \%index_by_path };
+}
+
+sub get_recorded_entry {
+  my ($baseline, $index) = @_;
+  my %entry;
+  @entry{@fields} = @{ $baseline->{values} }[$index .. $index + $#fields];
+  return \%entry;
 }
 
 # Returns all lines of two texts, each after `-`, `+` or a space. diff(1) reads both from pipes.
@@ -231,12 +240,15 @@ sub print_line {
   print join("\t", map { ($_ // '') =~ s/([^ -\$&-~])/sprintf '%%%02X', ord $1/ger } @_), "\n";
 }
 
-# Whether an entry is certainly as it was, like nearly all. Times have whole seconds, so a file from the baseline's own
-# second could have changed without a new ctime.
+# Whether a file or link is certainly as it was, like nearly all. Times have whole seconds, so a file from the
+# baseline's own second could have changed without a new ctime.
 sub is_untouched {
-  my ($old, $new, $baseline_time) = @_;
-  my @compared = qw(type mode uid gid size mtime ctime);
-  return $old->{ctime} < $baseline_time && "@$old{@compared}" eq "@$new{@compared}";
+  my ($baseline, $path, $status) = @_;
+  my $index = $baseline->{index_by_path}{$path} // return 0;
+  my ($zone, $type, $mode, $uid, $gid, undef, $size, $mtime, $ctime) = @{ $baseline->{values} }[$index + 1 .. $index + 9];
+  my $type_bits = $type eq 'file' ? S_IFREG : $type eq 'link' ? S_IFLNK : return 0;
+  return 0 if $status->[2] != ($type_bits | oct $mode) || $status->[4] != $uid || $status->[5] != $gid;
+  return $zone eq 'data' || ($ctime < $baseline->{time} && $status->[10] == $ctime && $status->[9] == $mtime && $status->[7] == $size);
 }
 
 # Returns the root that a path belongs to.
@@ -269,7 +281,7 @@ sub has_servers_umask {
 sub differs {
   my ($baseline, $root, $old, $new) = @_;
   my ($path, $zone) = @{ $new // $old }{qw(path zone)};
-  my $had_entries = sub { ($baseline->{is_parent} //= { map { get_parent($_) => 1 } keys %{ $baseline->{entries} } })->{$path} };
+  my $had_entries = sub { ($baseline->{is_parent} //= { map { get_parent($_) => 1 } keys %{ $baseline->{index_by_path} } })->{$path} };
   $new->{mode} = $old->{mode} if $old && $new && has_servers_umask($baseline->{entries}{$root}, $old, $new);
   if ($zone eq 'config') {
     return $old->{type} ne 'folder' || $had_entries->() if !$new;
@@ -282,8 +294,9 @@ sub differs {
     return $old->{type} eq 'folder' && ($path eq $root || get_parent($path) eq $root);
   } elsif (!$old) {
     # A new file only matters if the server may be unable to use it. A server that has files of root runs as root.
-    my $owners = $baseline->{owners}{$root} //=
-      { map { $_->{uid} => 1 } grep { index("$_->{path}/", "$root/") == 0 } values %{ $baseline->{entries} } };
+    my $indexes = $baseline->{index_by_path};
+    my $owners  = $baseline->{owners}{$root} //=
+      { map { get_recorded_entry($baseline, $indexes->{$_})->{uid} => 1 } grep { index("$_/", "$root/") == 0 } keys %$indexes };
     return %$owners && !$owners->{0} && !$owners->{ $new->{uid} };
   } elsif ($path eq $root && $new->{is_empty} && $had_entries->()) {
     $new->{type} = 'empty folder';
@@ -321,13 +334,15 @@ sub print_differences {
 
 sub compare {
   my $baseline = read_baseline();
-  my ($before, $after) = ($baseline->{entries}, walk(@{ $baseline->{roots} }));
+  # Making entries of the untouched files would take most of the time.
+  my %other_indexes = %{ $baseline->{index_by_path} };
+  my $after = walk(sub { is_untouched($baseline, @_) && defined delete $other_indexes{ $_[0] } }, @{ $baseline->{roots} });
+  my $before = $baseline->{entries} = { map { $_ => get_recorded_entry($baseline, $other_indexes{$_}) } keys %other_indexes };
   my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @{ $baseline->{roots} };
   my @differences;
   for my $path (keys %{ { %$before, %$after } }) {
     my ($old, $new) = ($before->{$path}, $after->{$path});
     print_line($path, 'unreadable') if $new && $new->{state} eq 'unreadable';
-    next if $old && $new && is_untouched($old, $new, $baseline->{time});
     my $root = find_root(\%is_root, $path);
     next if grep { $_ && $_->{type} eq '' } $old, $new;
     next if (!$old && !is_absent($before, $path, $root)) || (!$new && !is_absent($after, $path, $root));
