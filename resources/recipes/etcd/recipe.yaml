@@ -455,6 +455,11 @@ troubles:
     about: follower
     says: [keeps crashing, member replace]
     expect: 0
+  wal-deleted:
+    title: The write-ahead log of a running member was deleted
+    stage: [{ on: follower, run: rm -r /var/lib/etcd/member/wal }]
+    about: follower
+    says: [cannot start again, Replace this member]
   founder-wiped:
     title: The first member has lost its data, and was set up again with a new token
     stage:
