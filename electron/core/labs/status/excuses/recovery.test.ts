@@ -161,6 +161,13 @@ it("excuses another node's daemon that is still looking for the leader", () => {
   expect(view.warnings[0]?.recoversFrom).toBe('start');
 });
 
+it('excuses a database that does not serve yet although a survivor leads, and drops the guess at its cause', () => {
+  const quote = { node: 'node-3', text: 'Transaction timed out', log: { file: 'db', at: 0 } };
+  const silent: Warning = { code: 'database/api-silent', message: '', ...unknown, quote, subjects: ['node-3'] };
+  const view = afterKill().explainWarnings(viewAt(8000, [{ ...silent, database: 'nb' }], { since: start }, healthy));
+  expect(view.warnings.map((one) => [one.recoversFrom, one.quote])).toEqual([['start', undefined]]);
+});
+
 it.for(['client/unreachable', 'client/refused'] as const)(
   'takes %s elsewhere for an effect, just after a fault',
   (code) => {

@@ -83,7 +83,8 @@ export class Recovery {
       explains: (warning, isCausedByNodes) =>
         active.some(
           (one) =>
-            (isCausedByNodes || (hasServer && (seeksLeader(warning) || isLateFailure(one, warning)))) &&
+            (isCausedByNodes ||
+              (hasServer && (seeksLeader(warning) || isDatabaseSymptom(warning) || isLateFailure(one, warning)))) &&
             canCause(one, warning),
         ),
       reword: (warning) => {
@@ -132,6 +133,10 @@ export class Recovery {
  */
 const seeksLeader = ({ code, peers }: Warning): boolean => peers?.length === 0 && !code.startsWith('replica/');
 
+/** Whether a warning says that a whole database does not work, without a cause. Any of its servers can hold it up. */
+const isDatabaseSymptom = ({ node, database, isCauseUnknown }: Warning): boolean =>
+  node === undefined && database !== undefined && isCauseUnknown === true;
+
 /** Whether a warning only says that something does not work yet. */
 const isSymptom = (warning: Warning): boolean =>
   !isStandingWarning(warning) &&
@@ -179,8 +184,10 @@ const withState = (view: LabView, state: LabState): LabView => ({
 function adviseWaiting(warning: Warning, cause: RecoveryCause, view: LabView | null): Warning {
   const server = view?.databases.find(({ id }) => id === warning.database)?.short;
   const isStarting = cause === 'start' && isServerDownWarning(warning) && server !== undefined;
+  // Without a known cause, the quote was only a guess at it.
+  const explained = warning.isCauseUnknown === true ? omitKeys(warning, 'isCauseUnknown', 'quote') : warning;
   return {
-    ...omitKeys(warning, 'isCauseUnknown', 'remedies'),
+    ...omitKeys(explained, 'remedies'),
     ...(isStarting && { message: `${server} has not come up on ${warning.node ?? ''} yet.` }),
     fix: adviceByCause[cause],
     recoversFrom: cause,
