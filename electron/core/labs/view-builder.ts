@@ -17,6 +17,7 @@ import { Interruptions } from './status/excuses/interruptions.ts';
 import { Recovery } from './status/excuses/recovery.ts';
 import { StartAfterRestart } from './status/excuses/start-after-restart.ts';
 import { runPasses } from './status/passes.ts';
+import { LinkChange } from './status/excuses/link-change.ts';
 
 /** A view, and what it was made from. */
 export interface ViewSources {
@@ -51,6 +52,7 @@ export class LabViewBuilder {
   #formerMembers = new FormerMembers();
   /** Remembers the faults that have just ended, to explain the warnings that outlast them. */
   #recovery = new Recovery();
+  readonly #linkChange = new LinkChange();
   /** Keeps the error texts that warnings quote from changing with each poll. */
   readonly #quotes = new QuoteStabiliser();
   /** Names sleep, overload or a restart of the engine in place of the faults that they seem to be. */
@@ -193,6 +195,8 @@ export class LabViewBuilder {
     const isCertain = view.observed && settled && !hasSuspects && productObserver?.awaitsWarnings?.() !== true;
     const recovery =
       snapshotWatch?.isPauseCauseKnown === false ? null : this.#recovery.findExcuse(view, listing.nodes, isCertain);
-    return [recovery, this.#interruptions.findExcuse(view, listing, settled)].filter((excuse) => excuse !== null);
+    return [recovery, this.#linkChange.findExcuse(view), this.#interruptions.findExcuse(view, listing, settled)].filter(
+      (excuse) => excuse !== null,
+    );
   }
 }

@@ -41,13 +41,15 @@ export function applyExcuse(plainView: LabView, excuse: Excuse): LabView {
  * The one rule for what no excuse hides: a split brain, an injected fault, a lack of memory, an open run, a notice, and
  * a diagnosis. Only Quorate's own work explains a diagnosis, since it stops servers and replaces data on purpose.
  */
-function isNeverHidden(warning: Warning, { databases }: LabView, { isOwnWork }: Excuse): boolean {
+function isNeverHidden(warning: Warning, { databases }: LabView, { isOwnWork, nodes }: Excuse): boolean {
   const { code, quote, isCauseUnknown } = warning;
   if (code === 'database/split') return databases.some((database) => getTally(database).state === 'split');
   if (/^(?:link|disk)\/|^(?:host\/away|node\/out-of-memory)$|\/(?:interrupted|running)$/.test(code)) return true;
   if (isAboutInterruption(warning) || isWorkNotice(warning)) return true;
   // A server also logs a reason when it merely cannot reach another one.
-  const isCauseLogged = quote?.log !== undefined && isCauseUnknown !== true && !isLinkSymptom(warning);
+  const isAboutOneServer = nodes === undefined || warning.node !== undefined;
+  const isCauseLogged =
+    quote?.log !== undefined && isCauseUnknown !== true && isAboutOneServer && !isLinkSymptom(warning);
   const isDiagnosis = code === 'replica/crashing' || isUnusableReplica(warning) || isDiskWarning(warning);
   return isOwnWork !== true && (isDiagnosis || (isCauseLogged && !isEffectWarning(warning)));
 }

@@ -168,6 +168,20 @@ it('excuses a database that does not serve yet although a survivor leads, and dr
   expect(view.warnings.map((one) => [one.recoversFrom, one.quote])).toEqual([['start', undefined]]);
 });
 
+it('excuses a whole database although a log line suggests a cause, since the line is about the absent nodes', () => {
+  const quote = { node: 'node-3', text: 'no route to host', log: { file: 'db', at: 0 } };
+  const silent: Warning = { code: 'database/api-silent', message: '', fix: 'Check routes.', quote, database: 'nb' };
+  const view = afterKill().explainWarnings(viewAt(6000, [silent], { since: start }, healthy));
+  expect(view.warnings[0]?.recoversFrom).toBe('start');
+});
+
+it('excuses the warning of another node that has waited for the returned one', () => {
+  const offline: Warning = { code: 'replica/offline', message: '', ...unknown, node: 'node-1', database: 'nb' };
+  const nodes = new RecoveringNodes();
+  nodes.explainWarnings(viewAt(0, [{ ...offline, waitsFor: ['node-4'] }], { state: 'paused' }));
+  expect(nodes.explainWarnings(viewAt(2000, [offline], {}, healthy)).warnings[0]?.recoversFrom).toBe('return');
+});
+
 it.for(['client/unreachable', 'client/refused'] as const)(
   'takes %s elsewhere for an effect, just after a fault',
   (code) => {

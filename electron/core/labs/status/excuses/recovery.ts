@@ -2,7 +2,7 @@ import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import type { LabState, LabView, RecoveringNode } from '../../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { listSubjects, type RecoveryCause, type Warning } from '../../../../../shared/model/warning.ts';
+import { listSubjects, type RecoveryCause, type Warning, isSameProblem } from '../../../../../shared/model/warning.ts';
 import { omitKeys } from '../../../../../shared/omit-keys.ts';
 import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
@@ -43,6 +43,8 @@ export class Recovery {
   #lastSeen = new Map<string, Pick<NodeView, 'id' | 'since'> & { fault: RecoveryCause | null; at: Millis }>();
   readonly #returns = new Map<string, Return>();
   #stateBefore: LabState = 'unknown';
+  /** The warnings that have waited for an absent node, and have lasted since. */
+  #waiting: readonly Warning[] = [];
 
   /**
    * Returns the excuse of the nodes that have just come back, or null. The warnings that it explains stay, but only
@@ -51,6 +53,11 @@ export class Recovery {
    */
   findExcuse(view: LabView, containers: readonly FoundNode[], isCertain: boolean): Excuse | null {
     this.#recordReturns(view, containers);
+    this.#waiting = view.warnings.flatMap((warning) =>
+      warning.waitsFor === undefined ? this.#waiting.filter((one) => isSameProblem(one, warning)) : [warning],
+    );
+    const hasWaitedFor = ({ node }: Return, warning: Warning) =>
+      this.#waiting.some((one) => isSameProblem(one, warning) && one.waitsFor?.includes(node) === true);
     const getAgeMs = ({ since, timeoutFactor }: Return) => (view.at - since) / timeoutFactor;
     for (const [node, one] of this.#returns) if (view.at > one.until) this.#returns.delete(node);
     const returns = [...this.#returns.values()];
@@ -84,6 +91,7 @@ export class Recovery {
         active.some(
           (one) =>
             (isCausedByNodes ||
+              hasWaitedFor(one, warning) ||
               (hasServer && (seeksLeader(warning) || isDatabaseSymptom(warning) || isLateFailure(one, warning)))) &&
             canCause(one, warning),
         ),
@@ -133,9 +141,8 @@ export class Recovery {
  */
 const seeksLeader = ({ code, peers }: Warning): boolean => peers?.length === 0 && !code.startsWith('replica/');
 
-/** Whether a warning says that a whole database does not work, without a cause. Any of its servers can hold it up. */
-const isDatabaseSymptom = ({ node, database, isCauseUnknown }: Warning): boolean =>
-  node === undefined && database !== undefined && isCauseUnknown === true;
+/** Whether a warning is about a whole database. Any of its servers can hold it up. */
+const isDatabaseSymptom = ({ node, database }: Warning): boolean => node === undefined && database !== undefined;
 
 /** Whether a warning only says that something does not work yet. */
 const isSymptom = (warning: Warning): boolean =>
