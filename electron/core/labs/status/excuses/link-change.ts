@@ -7,7 +7,9 @@ import type { Excuse } from './excuse.ts';
 /** How long the engine takes to list the last link of a change after the first, on a busy machine. */
 const listingMs = 2000;
 
-/** Excuses the symptoms of links that are already cut, but not listed yet, because each node's faults come separately. */
+/**
+ * Excuses the symptoms of links that are already cut, but not listed yet, because each node's faults come separately.
+ */
 export class LinkChange {
   #linkCount: number | null = null;
   #grownAt: Millis = -Infinity;

@@ -182,6 +182,15 @@ it('excuses the warning of another node that has waited for the returned one', (
   expect(nodes.explainWarnings(viewAt(2000, [offline], {}, healthy)).warnings[0]?.recoversFrom).toBe('return');
 });
 
+it('excuses a member that is marked offline once more after the lab was healthy, but only for a while', () => {
+  const offline: Warning = { code: 'replica/offline', message: '', ...unknown, node: 'node-1', database: 'nb' };
+  const nodes = afterKill();
+  nodes.explainWarnings(viewAt(1000, [], { since: start }, healthy));
+  const getCause = (ms: number) =>
+    nodes.explainWarnings(viewAt(ms, [offline], { since: start })).warnings[0]?.recoversFrom;
+  expect([getCause(7000), getCause(31_000)]).toEqual(['start', undefined]);
+});
+
 it.for(['client/unreachable', 'client/refused'] as const)(
   'takes %s elsewhere for an effect, just after a fault',
   (code) => {

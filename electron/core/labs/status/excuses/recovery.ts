@@ -67,9 +67,13 @@ export class Recovery {
     }
     const isLateFailure = (one: Return, warning: Warning) =>
       isClientWarning(warning) && warning.isCauseUnknown === true && getAgeMs(one) <= periodsMs.clientFailure;
+    // A round of heartbeats that began during the fault can end after it, and mark any member as offline.
+    const isLateOffline = (one: Return, { code, isCauseUnknown }: Warning) =>
+      code === 'replica/offline' && isCauseUnknown === true && getAgeMs(one) <= periodsMs.reconnect;
     const canCause = (one: Return, warning: Warning) =>
       one.hasCaughtUp
         ? isLateFailure(one, warning) ||
+          isLateOffline(one, warning) ||
           (one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect)
         : isSymptom(warning) || (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
     const active = returns.filter((one) => !one.hasCaughtUp || view.warnings.some((warning) => canCause(one, warning)));
@@ -92,7 +96,11 @@ export class Recovery {
           (one) =>
             (isCausedByNodes ||
               hasWaitedFor(one, warning) ||
-              (hasServer && (seeksLeader(warning) || isDatabaseSymptom(warning) || isLateFailure(one, warning)))) &&
+              (hasServer &&
+                (seeksLeader(warning) ||
+                  isDatabaseSymptom(warning) ||
+                  isLateFailure(one, warning) ||
+                  isLateOffline(one, warning)))) &&
             canCause(one, warning),
         ),
       reword: (warning) => {
