@@ -166,7 +166,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       // The templates of the engine's own commands for actions on a node, such as `docker kill`.
       'lab.nodeLines': async ({ lab }) => (await deps.engine.getForLab(lab)).traits.commandLines.nodeActionTemplates,
       'lab.followUps': ({ lab }) => runs.listFollowUps(lab),
-      'lab.finish': ({ lab, from }) => runs.finish(lab, from),
+      'lab.finish': ({ lab, from, form }) => runs.finish(lab, from, form),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       // `lab.act` and `node.act` stop, start or otherwise act on nodes. The guard throws if that would lose data.
       'lab.act': async ({ lab, action, force }) => {
@@ -212,8 +212,8 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'capture.sequence': async ({ id, service, ...diagramOptions }) =>
         captures.require(id).getSequenceDiagram(service, diagramOptions),
       'capture.file': async ({ id, from }) => captures.require(id).readChunk(from),
-      'member.add': ({ lab, zone }) => runs.addMember(lab, zone),
-      'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
+      'member.add': ({ lab, zone, stepByStep }) => runs.addMember(lab, zone, stepByStep),
+      'member.replace': ({ lab, node, force, stepByStep }) => runs.replaceMember(lab, node, force ?? false, stepByStep),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       // An upgrade of all nodes runs as a trial. For any other action, `upgradeAll` returns null.
       'lab.action': async ({ lab, ...request }) =>

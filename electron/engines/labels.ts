@@ -35,6 +35,8 @@ export const labelKeys = {
   zone: 'io.quorate.zone',
   /** `yes` on a node that joined after the deploy. */
   isAddedLater: 'io.quorate.added',
+  /** Set on a node that the user joins to an existing cluster, step by step. */
+  isJoinedByHand: 'io.quorate.by-hand',
   /** `yes` on a node whose container was recreated with the data of the previous one. */
   recreated: 'io.quorate.again',
   /** `server` on a node whose image is built on `resources/images/server/`. Absent on nodes with older images. */

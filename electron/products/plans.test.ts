@@ -20,15 +20,15 @@ import {
 describe('requestedNodes', () => {
   it('contains all requested nodes until one has run, and only existing ones afterwards', () => {
     const request = buildSampleRequest('ovn-raft');
-    expect(listNodesToDeploy(request, sampleListing())).toEqual(sampleNodeNames);
-    expect(listNodesToDeploy(request, sampleListing(sampleFoundNode('node-2', 'created')))).toEqual(
+    expect(listNodesToDeploy({ request, resources: sampleListing() })).toEqual(sampleNodeNames);
+    expect(listNodesToDeploy({ request, resources: sampleListing(sampleFoundNode('node-2', 'created')) })).toEqual(
       ['node-2', 'node-1', 'node-3'].toSorted(),
     );
     expect(
-      listNodesToDeploy(
+      listNodesToDeploy({
         request,
-        sampleListing(sampleFoundNode('node-1', 'stopped'), sampleFoundNode('node-4', 'created')),
-      ),
+        resources: sampleListing(sampleFoundNode('node-1', 'stopped'), sampleFoundNode('node-4', 'created')),
+      }),
     ).toEqual(['node-1', 'node-4']);
   });
 });
@@ -123,8 +123,6 @@ describe('the plan of a deploy', () => {
     const recipe = recipes.get('microovn');
     const steps = recipe?.planDeploy(buildSamplePlanInput('microovn', emptyLab, { form: false })) ?? [];
     expect(steps.map(({ id }) => id)).toEqual(['image', 'networks', 'nodes', 'ready']);
-    expect(recipe?.formsCluster?.(buildSampleRequest('microovn', { form: false }))).toBe(false);
-    expect(recipe?.formsCluster?.(buildSampleRequest('microovn'))).toBe(true);
   });
 
   it('for microovn waits for the daemons while nodes start, and joins all nodes except the first in parallel', () => {

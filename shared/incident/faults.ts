@@ -54,11 +54,14 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   const notice = view.warnings.find(isAboutInterruption) ?? null;
   const excusedNodes = new Set([...(notice?.stoppedNodes ?? []), ...(findNodeWork(view)?.nodes ?? [])]);
   const isOwnWork = (warning: Warning) => isWorkNotice(warning) || isChangedByOtherProcess({ warnings: [warning] });
+  // The card with the steps tells a mistake in forming the cluster.
+  const isAboutJoin = ({ code, followsFrom }: Warning) => (followsFrom?.code ?? code).startsWith('join/');
   const lab = {
     ...view,
     nodes: view.nodes.filter(({ name }) => !excusedNodes.has(name)),
     warnings: view.warnings.filter(
-      (warning) => warning !== notice && !isOwnWork(warning) && warning.code !== 'database/one-domain',
+      (warning) =>
+        warning !== notice && !isOwnWork(warning) && !isAboutJoin(warning) && warning.code !== 'database/one-domain',
     ),
   };
   // A snapshot pauses the nodes, which is no fault. So while one is being saved, use the nodes' earlier states.

@@ -9,6 +9,7 @@ import type { NodeState, NodeView } from './node.ts';
 import type { Millis } from './observed.ts';
 import type { LabRequest } from './request.ts';
 import type { RecoveryCause, UnconfirmedWarning, Warning } from './warning.ts';
+import type { Forming } from './forming.ts';
 
 /**
  * How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a
@@ -102,6 +103,8 @@ export interface LabView {
    * before the snapshot.
    */
   readonly saving?: SnapshotPause;
+  /** Set while the user forms the cluster, or joins a node, step by step. */
+  readonly forming?: Forming;
   /** The checks that could not run. Missing if there are none. */
   readonly unchecked?: readonly SkippedCheck[];
   /** The conditions that are still being timed, and that no known fault explains. Missing if there are none. */

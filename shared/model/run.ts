@@ -20,6 +20,16 @@ export interface CommandView {
   /** The last 16 kB of stdout and stderr, with masked secrets. */
   readonly output: string;
   readonly hasSecret: boolean;
+  /** The step of the product's guide that it belongs to. Missing for Quorate's plumbing. */
+  readonly guide?: {
+    readonly id: string;
+    /** What the step achieves together with others, e.g. `Add node-2`. */
+    readonly result: string;
+    readonly title: string;
+    readonly explanation: string;
+    /** Set on the command that stands for the step: its line without stdin. */
+    readonly shown?: string;
+  };
 }
 
 export interface StepView {

@@ -34,6 +34,8 @@ export const genericWarnings: WarningCodes = {
   'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',
   'experiment/running': 'Another Quorate process is running an experiment in the lab.',
   'interface/down': 'A network interface that connects a node to its lab was set down inside the node.',
+  'join/failed': 'A bootstrap or a join that the user has typed has failed, or does not come to an end.',
+  'join/second-cluster': 'A node has created a cluster of its own, instead of joining the others.',
   'lab/at-risk':
     'The lab is too small to lose a node, its quorum needs every vote, or no other warning says why it is not green.',
   'lab/starting': 'The lab is starting after a restart of the engine or its computer, and is not healthy yet.',

@@ -52,6 +52,8 @@ export type Remedy =
       readonly do: 'finish';
       /** The follow-up action to continue with, counted from 1. */
       readonly from?: number;
+      /** Set if it runs the remaining steps of a cluster that is formed by hand. */
+      readonly form?: true;
     }
   | { readonly do: 'add-member' }
   | {

@@ -5,6 +5,7 @@ import type { Database } from './database.ts';
 import type { NodeEvidence, SkippedCheck } from './evidence.ts';
 import type { Entities, LabConnection, LabState, Logical, Member, Network, Node, Tunnel } from './lab.ts';
 import type { RecipeVersion } from './recipe-folder.ts';
+import type { Forming } from './forming.ts';
 
 /** The state of a lab at one moment, and what follows from it. */
 export interface Lab {
@@ -40,6 +41,8 @@ export interface Lab {
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
+  /** The steps of a cluster that you form by hand. Missing once it is formed. */
+  readonly forming?: Forming;
   /** Conditions that are still being timed, and become warnings if they last. Missing if there are none. */
   readonly unconfirmed?: readonly UnconfirmedWarning[];
   /**

@@ -26,7 +26,11 @@ export function startRemedyRun(
       return client.call('lab.action', { lab, action, settings, ...(node === undefined ? {} : { node }) });
     }
     case 'finish':
-      return client.call('lab.finish', { lab, ...(remedy.from === undefined ? {} : { from: remedy.from }) });
+      return client.call('lab.finish', {
+        lab,
+        form: remedy.form,
+        ...(remedy.from === undefined ? {} : { from: remedy.from }),
+      });
     case 'add-member':
       return client.call('member.add', { lab });
     case 'remove-member':

@@ -1,6 +1,7 @@
 import { formatList, plural } from '../text/sentences.ts';
 import { isCellHealthy, type StripCell } from './strip-cell.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
+import { adjustForForming } from './forming-headline.ts';
 
 const withoutBackground = (cells: readonly StripCell[]) =>
   cells.map((cell): StripCell => ({ ...cell, severityColour: 'none' }));
@@ -11,7 +12,9 @@ const withoutBackground = (cells: readonly StripCell[]) =>
  * - A cluster that the user is still forming by hand loses its warning colour, although it cannot lose a node yet.
  * - In any other lab, an empty second line (`detail`) names the running nodes that are not members.
  */
-export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput, verdict: Verdict): Verdict {
+export function adjustForLabState(lab: VerdictInput, verdict: Verdict): Verdict {
+  if (lab.forming !== undefined) return adjustForForming(lab, lab.forming, verdict);
+  const { state, nodes, warnings = [] } = lab;
   const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
   const nonMemberNote = describeNonMembers(nonMembers);
   const detail = verdict.detail || nonMemberNote;

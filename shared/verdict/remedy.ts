@@ -41,6 +41,8 @@ export type Remedy =
       readonly do: 'finish';
       /** The number of the lab file's follow-up action to continue with, counted from 1. */
       readonly from?: number;
+      /** Set if it runs the remaining steps of a cluster that is formed by hand. */
+      readonly form?: true;
     }
   | { readonly do: 'add-member' }
   | {
@@ -115,7 +117,7 @@ export function formatRemedyCommand(lab: string, remedy: Remedy): string {
         ? remedy.command
         : `quorate exec ${lab} ${remedy.node} -- ${wrapInShell(remedy.command)}`;
     case 'finish':
-      return `quorate finish ${lab}${remedy.from === undefined ? '' : ` --from ${remedy.from}`}`;
+      return `quorate finish ${lab}${remedy.form ? ' --form' : ''}${remedy.from === undefined ? '' : ` --from ${remedy.from}`}`;
     case 'add-member':
       return `quorate member add ${lab}`;
     case 'heal':
@@ -186,7 +188,8 @@ function parseRemedyArguments(verb: string, args: readonly string[]): Remedy | n
     }
     case 'exec': // `NODE -- COMMAND…`
       return { do: 'type', node: firstArg, command: unwrapShell(args.slice(2).join(' ')) };
-    case 'finish': // `[--from NUMBER]`
+    case 'finish': // `[--from NUMBER]` or `--form`
+      if (firstArg === '--form') return { do: 'finish', form: true };
       return { do: 'finish', ...(secondArg === undefined ? {} : { from: Number(secondArg) }) };
     case 'heal':
       return { do: 'heal' };

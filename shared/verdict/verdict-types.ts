@@ -5,6 +5,7 @@ import type { NodeExitReason, NodeState } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { SeverityColour, StripCell } from './strip-cell.ts';
+import type { Forming } from '../model/forming.ts';
 
 /**
  * A status in the app, with its icon. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a
@@ -73,6 +74,8 @@ export interface VerdictInput {
   readonly warnings?: readonly Warning[];
   /** Set while some checks that could lower the margin are still running. */
   readonly unsettled?: true;
+  /** Set while the user forms the cluster step by step. */
+  readonly forming?: Forming;
   /** Set if a challenge hides the lab's status. */
   readonly concealed?: true;
   /** Set while a snapshot pauses the nodes. */

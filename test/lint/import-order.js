@@ -12,6 +12,7 @@ const rows = [
   ['core/links', 'core/observers', 'core/public-json', 'core/steps'],
   ['core/recipes'],
   ['core/evidence'],
+  ['core/forming'],
   ['core/labs', 'core/requests'],
   ['core/runs'],
   ['core/recipe-folders'],

@@ -16,7 +16,7 @@ import { toyClient } from './test-client.ts';
 const networks = [{ role: 'mgmt', title: 'Management', internal: true }];
 
 function deploy({ request, subnets, image, resources }: LabContext): readonly Step[] {
-  const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
+  const places = listNodesToDeploy({ request, resources }).map((node) => getNodeAddresses(node, subnets));
   const servers = places.map(({ node, addressByRole }) => `${node}=${addressByRole['mgmt']}`).join(' ');
   const environment: NodeKind['getEnvironment'] = ({ node }) => ({ TOY_NAME: node, TOY_SERVERS: servers });
   const kind: NodeKind = { image, networks, needs: [], maxProcesses: 64, getEnvironment: environment };

@@ -106,13 +106,18 @@ function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown
 export async function addMember(
   cli: CliContext,
   lab: string,
-  options: ApprovalOptions & { readonly keep?: true; readonly zone?: string },
+  options: ApprovalOptions & { readonly keep?: true; readonly zone?: string; readonly stepByStep?: true },
 ): Promise<void> {
   await requireEngine(cli);
-  const request = { lab, ...(options.zone === undefined ? {} : { zone: options.zone }) };
+  const request = {
+    lab,
+    stepByStep: options.stepByStep,
+    ...(options.zone === undefined ? {} : { zone: options.zone }),
+  };
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', request));
   await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: false });
   const zone = (await cli.engine.list(lab)).nodes.find((one) => one.node === node)?.labels[labelKeys.zone];
+  if (options.stepByStep) return printWaitingNode(cli, lab, node);
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added${zone === undefined ? '' : ` to ${zone}`}`]);
 }
 
@@ -142,15 +147,22 @@ export async function replaceMember(
   cli: CliContext,
   lab: string,
   nodeArg: string,
-  options: ApprovalOptions & { readonly force?: true },
+  options: ApprovalOptions & { readonly force?: true; readonly stepByStep?: true },
 ): Promise<void> {
   await requireEngine(cli);
   const node = await resolveNodeArgument(cli, lab, nodeArg);
   await requireConsent(cli, options, `Replace ${node} in ${lab}? Its data is deleted.`, 'Nothing was replaced.');
-  const request = { lab, node, force: options.force === true };
+  const request = { lab, node, force: options.force === true, stepByStep: options.stepByStep };
   const { runId } = await withApproval(cli, options, () => cli.client.call('member.replace', request));
   await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
+  if (options.stepByStep) return printWaitingNode(cli, lab, node);
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: replaced`]);
+}
+
+function printWaitingNode(cli: CliContext, lab: string, node: string): void {
+  printResult(cli, 'member', { lab, node }, () => [
+    `${lab} ${node}: started, and not a member yet. \`quorate inspect ${lab}\` shows the next step.`,
+  ]);
 }
 
 /**
@@ -161,11 +173,13 @@ export async function replaceMember(
 export async function runFinishCommand(
   cli: CliContext,
   lab: string,
-  options: ApprovalOptions & { readonly from?: string } = {},
+  options: ApprovalOptions & { readonly from?: string; readonly form?: true } = {},
 ): Promise<void> {
   await requireEngine(cli);
   const fromField = options.from === undefined ? {} : { from: parseFromOption(options.from) };
-  const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...fromField }));
+  const { runId } = await withApproval(cli, options, () =>
+    cli.client.call('lab.finish', { lab, form: options.form, ...fromField }),
+  );
   const { kind } = await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: true });
   if (!cli.json)
     printNote(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);

@@ -24,6 +24,7 @@ import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
 import { formatOpenPoints, formatWarnings } from './warning-lines.ts';
 import { formatZones } from './zone-lines.ts';
 import { formatClientNodes } from './client-lines.ts';
+import { formatNextStep } from './forming-lines.ts';
 
 /** The headline, the causes and the repairs must fit a classic terminal. */
 const firstScreen = { rows: 24, columns: 80 };
@@ -76,6 +77,7 @@ export function formatInspection(view: LabInspection): string[] {
   return [
     ...formatTop(warnings.causes),
     ...formatOpenPoints(view),
+    ...formatNextStep(view),
     ...formatRecipeCaveats(view.recipe),
     '',
     ...formatTable([

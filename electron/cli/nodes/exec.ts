@@ -12,12 +12,13 @@ import { thisHost } from '../../lib/host.ts';
 import { getStateFolder } from '../../lib/user-folders.ts';
 import { redactCommand } from '../../features/terminals/command-event.ts';
 import { buildNodeNameVariables } from '../../features/terminals/node-names.ts';
+import { recordTypedCommand } from '../../core/forming/typed-commands.ts';
 
 /** The exit code that shells use for a command that was interrupted by Ctrl-C. */
 const interruptedExitCode = 128 + constants.signals.SIGINT;
 
-/** Enough of the error output for the line that names a missing command. */
-const stderrTailBytes = 512;
+/** Enough of the output for a join token, and for the line that names an error or a missing command. */
+const tailBytes = 2048;
 
 /**
  * Runs `quorate exec`: runs a command in a node, connected to the standard streams of this process. Ctrl-C kills the
@@ -55,17 +56,24 @@ export async function runExecCommand(
   cli.signal.addEventListener('abort', killRemoteProcess);
   if (forwardsStdin) pipeToStdin(cli.stdin, remoteProcess);
   else remoteProcess.endInput();
-  let stderrTail = Buffer.alloc(0);
-  pipeCommandOutput(remoteProcess, cli.stdout, cli.stderr, (bytes) => {
-    stderrTail = Buffer.concat([stderrTail, bytes.subarray(-stderrTailBytes)]).subarray(-stderrTailBytes);
+  const tails = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+  pipeCommandOutput(remoteProcess, cli.stdout, cli.stderr, (bytes, stream) => {
+    tails[stream] = Buffer.concat([tails[stream], bytes.subarray(-tailBytes)]).subarray(-tailBytes);
   });
   const exitCode = await new Promise<number | null>((resolve) => remoteProcess.onEnd(resolve));
   cli.signal.removeEventListener('abort', killRemoteProcess);
   if (forwardsStdin) cli.stdin.destroy();
+  await recordTypedCommand(cli.engine, lab, {
+    node: node.node,
+    text: formatShellLine(argv),
+    exitCode: cli.signal.aborted ? interruptedExitCode : (exitCode ?? 0),
+    output: `${tails.stdout.toString()}${tails.stderr.toString()}`,
+    at: Date.now(),
+  });
   if (cli.signal.aborted) return interruptedExitCode;
   if (exitCode === null) throw await explainLostCommand(cli.engine, node, 'while the command ran');
   if (missingCommandExitCodes.includes(exitCode)) {
-    const name = findMissingCommand(argv, stderrTail.toString());
+    const name = findMissingCommand(argv, tails.stderr.toString());
     cli.stderr.write(await readMissingCommandAdvice(cli.engine, node.id, name, { environment, signal: cli.signal }));
   }
   return exitCode;

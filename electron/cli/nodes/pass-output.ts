@@ -3,13 +3,13 @@ import type { AttachedProcess } from '../../engines/node-access.ts';
 /**
  * Copies the output of a command in a node to local streams, with backpressure: the command is paused while a reader is
  * slow.
- * @param onStderr also gets each piece of the error output
+ * @param onOutput also gets each piece of the output
  */
 export function pipeCommandOutput(
   attached: AttachedProcess,
   stdout: NodeJS.WritableStream,
   stderr: NodeJS.WritableStream | null,
-  onStderr?: (bytes: Uint8Array) => void,
+  onOutput?: (bytes: Uint8Array, stream: 'stdout' | 'stderr') => void,
 ): void {
   const blockedStreams = new Set<NodeJS.WritableStream>();
   const passTo = (stream: NodeJS.WritableStream) => (bytes: Uint8Array) => {
@@ -23,11 +23,15 @@ export function pipeCommandOutput(
       if (blockedStreams.size === 0) attached.resume();
     });
   };
-  attached.onData(passTo(stdout));
+  const passToStdout = passTo(stdout);
+  attached.onData((bytes) => {
+    onOutput?.(bytes, 'stdout');
+    passToStdout(bytes);
+  });
   if (stderr === null) return;
   const passToStderr = passTo(stderr);
   attached.onStderr((bytes) => {
-    onStderr?.(bytes);
+    onOutput?.(bytes, 'stderr');
     passToStderr(bytes);
   });
 }

@@ -98,11 +98,12 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
       'complete an interrupted deploy or restore, with the actions in `then:` of its lab file, or restore a lab after an interrupted trial',
     )
     .argument('<lab>')
+    .option('--form', 'run the remaining steps of a cluster that you form by hand')
     .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
     .addOption(yesOption())
     .addOption(allowOption())
     .addOption(jsonOption())
-    .action((lab: string, options: WithJsonOption<{ from?: string }>) =>
+    .action((lab: string, options: WithJsonOption<{ from?: string; form?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runFinishCommand(cli, lab, options)),
     );
   addSnapshotVerbs(program, runner);

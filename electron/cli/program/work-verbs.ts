@@ -105,11 +105,12 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .description("add a node with the product's own commands")
     .argument('<lab>')
     .option('--zone <zone>', 'put the node into this zone, which can be a new one')
+    .addOption(stepByStepOption())
     .addOption(yesOption())
     .addOption(allowOption())
     .addOption(keepOption())
     .addOption(jsonOption())
-    .action((lab: string, options: WithJsonOption<{ keep?: true; zone?: string }>) =>
+    .action((lab: string, options: WithJsonOption<{ keep?: true; zone?: string; stepByStep?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addMember(cli, lab, options)),
     );
   member
@@ -129,6 +130,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .argument('<lab>')
     .argument('<node>', nodeArgumentHelp)
     .option('--force', 'even if the node may hold the only copy of some data')
+    .addOption(stepByStepOption())
     .addOption(yesOption())
     .addOption(allowOption())
     .addOption(jsonOption())
@@ -137,3 +139,6 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     );
   addDataVerbs(program, runner);
 }
+
+const stepByStepOption = () =>
+  new Option('--step-by-step', 'only start the node; `inspect` then shows the commands that join it');

@@ -17,18 +17,24 @@ export const isLeftToItself = (view: LabView): boolean =>
 
 /**
  * Lists the nodes whose evidence an operator would look at, the most suspect first:
- * 1. The nodes that a warning is about or quotes, that are down, whose server does not work, or that should be members.
+ * 1. The nodes that a warning is about or quotes, that are down, whose server does not work, or that run but are no
+ *    members.
  * 2. The leaders, which log what they see of the others.
  * 3. All other nodes, if something is wrong and no node is to blame.
  *
- * The list is empty for a healthy lab, for one that is stopped, and while Quorate changes the lab.
+ * A healthy lab only has those non-members. The list is empty for a lab that is stopped, and while Quorate changes the
+ * lab.
  */
 export function listTroubledNodes(view: LabView): readonly string[] {
   if (!isLeftToItself(view) || view.nodes.every(({ state }) => state !== 'running')) return [];
   const faults = view.warnings.filter(
     (warning) => !isInformationalWarning(warning) || warning.code === 'log/repeated-error',
   );
-  if (faults.length === 0 && explainUnhealthy(view) === null) return [];
+  const hasMembers = view.nodes.some(({ outside, auxiliary }) => outside !== true && auxiliary === undefined);
+  const outsiders = view.nodes
+    .filter(({ outside, state }) => outside === true && state === 'running' && hasMembers)
+    .map(({ name }) => name);
+  if (faults.length === 0 && explainUnhealthy(view) === null) return outsiders.slice(0, maxNodes);
   const members = view.nodes.filter(({ outside }) => outside !== true);
   const suspects = [
     ...faults.flatMap(({ node }) => node ?? []),
@@ -40,9 +46,7 @@ export function listTroubledNodes(view: LabView): readonly string[] {
           kind === 'stopped' || (kind === 'unknown' && asking !== true) || (impaired ?? refusesClients) !== undefined,
       )
       .map(({ node }) => node),
-    ...(view.state === 'incomplete' ? view.nodes.filter(({ outside }) => outside === true) : []).map(
-      ({ name }) => name,
-    ),
+    ...outsiders,
     ...faults.flatMap(({ quote }) => (quote?.log === undefined ? [] : [quote.node])),
   ];
   const leaders = view.databases.flatMap((database) => getTally(database).leaders);

@@ -16,6 +16,7 @@ import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 import { findEngineInterruption } from './engine-interruptions.ts';
 import { toZoneField } from '../../../shared/model/zone-layout.ts';
 import { getLabelledZone } from '../../engines/labels.ts';
+import { shouldFormCluster } from '../recipes/by-hand.ts';
 
 /**
  * Builds a lab's entry for lists, from the engine's listing and the lab's last observation. Without an observation, the
@@ -37,7 +38,7 @@ export function buildLabSummary(
     listing.nodes,
     /* observations */ null,
     runId,
-    recipe?.formsCluster?.(request) ?? true,
+    shouldFormCluster(request),
   );
   const engineWarning = runId === null ? findEngineInterruption(listing) : null;
   return {

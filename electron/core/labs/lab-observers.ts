@@ -18,6 +18,8 @@ import { SnapshotWatch, type SnapshotInProgress } from './status/excuses/snapsho
 import { StartRoles } from './start-roles.ts';
 import { StoredMemberships } from './stored-memberships.ts';
 import { UsagePoll } from './usage-poll.ts';
+import { FormingWatch, listNodesJoinedByHand } from '../forming/forming-watch.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 
 /**
  * Reads what this process and others have recorded about a lab. Each entry is optional. Without it, the source that
@@ -69,6 +71,8 @@ export class LabObservers {
    * The poll for open runs of other processes. It is null during a run of this backend, which checks for them itself.
    */
   openRunWatch: OpenRunWatch | null = null;
+  /** Follows the steps of forming by hand. It is null until the lab has a node that the user joins. */
+  formingWatch: FormingWatch | null = null;
   #hasFirstResponses = false;
 
   constructor(
@@ -124,6 +128,7 @@ export class LabObservers {
       this.storedMemberships,
       this.failedRepairs,
       this.clientConnections,
+      this.formingWatch,
     ];
     return this.productObserver.isSettled() && sources.every((source) => source?.settled !== false);
   }
@@ -139,8 +144,16 @@ export class LabObservers {
     this.snapshotWatch?.updateNodes(listing.nodes);
     if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange });
     this.usagePoll?.setNodes(listing.nodes);
+    if (listNodesJoinedByHand(listing).length > 0) this.formingWatch ??= new FormingWatch({ engine, now, onChange });
     this.#followClients();
     this.productObserver.updateNodes(withTimeoutFactor(nodes, links));
+  }
+
+  /** Passes a view without warnings on to the sources that depend on it. */
+  followView(view: LabView): void {
+    const { recipe, resources } = this;
+    if (view.runId !== null || this.openRunWatch?.isChangedByOtherProcess === true) this.formingWatch?.pause();
+    else if (this.hasFirstResponses) this.formingWatch?.follow({ recipe, resources: resources.listing, view });
   }
 
   #followClients(): void {
@@ -178,6 +191,7 @@ export class LabObservers {
       this.failedRepairs,
       this.evidence,
       this.openRunWatch,
+      this.formingWatch,
     ])
       source?.close();
   }

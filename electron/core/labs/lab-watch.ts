@@ -106,9 +106,12 @@ export class LabWatch {
 
   /** True while a warning or evidence that is not in the last view may still appear. */
   get hasPendingWarnings(): boolean {
-    const { productObserver, evidence } = this.#observers ?? {};
+    const { productObserver, evidence, formingWatch } = this.#observers ?? {};
     return (
-      productObserver?.awaitsWarnings?.() === true || this.#views.holdsWarningsBack || evidence?.isPending === true
+      productObserver?.awaitsWarnings?.() === true ||
+      this.#views.holdsWarningsBack ||
+      evidence?.isPending === true ||
+      formingWatch?.awaitsArrival === true
     );
   }
 

@@ -39,7 +39,9 @@ export class PastViews {
     );
     if (fingerprint === this.#lastFingerprint) return;
     this.#lastFingerprint = fingerprint;
-    const text = JSON.stringify(view, (key, value: unknown) => (metricKeys.has(key) ? null : value));
+    // Nobody types the next step of a past moment, so its token need not be kept.
+    const forming = view.forming && { ...view.forming, next: { ...view.forming.next, command: '' } };
+    const text = JSON.stringify({ ...view, forming }, (key, value: unknown) => (metricKeys.has(key) ? null : value));
     const isSuperseded = (stored: StoredView | undefined) => stored !== undefined && stored.at > validFrom;
     while (isSuperseded(this.#views.at(-1))) {
       const superseded = this.#views.pop();

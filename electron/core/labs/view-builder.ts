@@ -17,6 +17,7 @@ import { Interruptions } from './status/excuses/interruptions.ts';
 import { Recovery } from './status/excuses/recovery.ts';
 import { StartAfterRestart } from './status/excuses/start-after-restart.ts';
 import { runPasses } from './status/passes.ts';
+import { shouldFormCluster } from '../recipes/by-hand.ts';
 import { LinkChange } from './status/excuses/link-change.ts';
 
 /** A view, and what it was made from. */
@@ -98,7 +99,7 @@ export class LabViewBuilder {
       entryRole: recipe?.info.entryRole,
       connections: recipe?.info.connections,
       networkTitles: new Map(networks.map(({ role, title }) => [role, title])),
-      formsCluster: recipe?.formsCluster?.(request) ?? true,
+      formsCluster: shouldFormCluster(request),
       runId,
       isDeploy,
       observations,
@@ -107,6 +108,7 @@ export class LabViewBuilder {
       exitTracker,
       now: now(),
     });
+    observers?.followView(plainView);
     const context = {
       resources,
       actions: recipe?.info.actions ?? [],

@@ -15,7 +15,6 @@ import { buildFolderActions } from './plans/actions.ts';
 import { FolderReplicaComparer } from './plans/replica-comparer.ts';
 import { planFolderAddMember, planFolderDeploy } from './plans/deploy.ts';
 import { checkMinimumClusterSize } from './plans/refusals.ts';
-import { formParameter, shouldFormCluster } from './plans/nodes.ts';
 import { planFolderRemoveMember } from './plans/remove.ts';
 import { toPrivileges } from './privileges.ts';
 import { folderLabNetwork, scriptCommand } from './run-script.ts';
@@ -26,6 +25,7 @@ import { createFolderMembershipReader } from './plans/stored-membership.ts';
 import { buildFolderVersions } from './plans/upgrade.ts';
 import { getPreviousImageName } from './storage/recipe-images.ts';
 import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
+import { formParameter } from '../recipes/by-hand.ts';
 
 /**
  * Converts the validated `recipe.yaml` of a recipe folder into an ordinary `Recipe`, the same interface that built-in
@@ -98,7 +98,6 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     // A node is idle once no script of a step runs in it. The timeout is in seconds.
     buildIdleWaitCommand: waitForExitCommand('run-script', 180),
     respondsWithoutCluster: true,
-    formsCluster: shouldFormCluster,
   });
 }
 

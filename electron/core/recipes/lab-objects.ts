@@ -3,12 +3,11 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { opensNetwork } from '../../../shared/model/open-network.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { FoundResources } from '../../engines/found-resources.ts';
 import type { NodeCapability, NodeSpec } from '../../engines/specs.ts';
 import { labelKeys, buildLabLabels, buildZoneLabel } from '../../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
-import type { CurrentLabState } from './lab.ts';
+import type { CurrentLabState, LabContext } from './lab.ts';
 import type { NetworkRole } from './recipe.ts';
 import { findDeployedZone } from '../../../shared/model/zone-layout.ts';
 
@@ -33,7 +32,12 @@ export function getNodeAddresses<R extends string>(node: string, subnets: LabSub
  * before it starts any. So once any container has run, a node without one must have been removed on purpose, and is not
  * listed.
  */
-export function listNodesToDeploy(request: LabRequest, resources: FoundResources): readonly string[] {
+export function listNodesToDeploy({
+  request,
+  resources,
+  byHand,
+}: Pick<LabContext, 'request' | 'resources' | 'byHand'>): readonly string[] {
+  if (byHand !== undefined) return byHand.nodes;
   const existingNodes = resources.nodes.map((node) => node.node);
   const hasAnyNodeRun = resources.nodes.some((node) => node.state !== 'created');
   const requestedNodes = hasAnyNodeRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);

@@ -13,6 +13,16 @@ export interface LabContext<NetworkRole extends string = string> extends Current
   readonly image: string;
   /** Tags of `Recipe.auxiliaryImages`, by folder. */
   readonly otherImages?: ReadonlyMap<string, string>;
+  /**
+   * Set if the user types the plan's guided steps. The plan is then made as if none of them had run, so `resources` and
+   * `view` lack `nodes`.
+   */
+  readonly byHand?: {
+    /** The nodes to set up, in that order. In a deploy, the first one creates the cluster. */
+    readonly nodes: readonly string[];
+    /** The lab as it really is. */
+    readonly view: LabView;
+  };
 }
 
 /** The current state of a lab. */
@@ -54,6 +64,8 @@ export interface JoinRequest {
   readonly zone?: string | undefined;
   /** In a replacement: the name that the cluster had for the old member, if that was not the name of its node. */
   readonly memberName?: string | undefined;
+  /** Set if the node is only started, and the user joins it. */
+  readonly isStepByStep?: boolean | undefined;
 }
 
 /** A request to remove a node from its lab. */

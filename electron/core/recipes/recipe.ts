@@ -125,11 +125,6 @@ export interface Recipe {
   readonly respondsWithoutCluster?: true;
   /** True if the product stores the zones of its members, so that users can change them. See `Observations.zones`. */
   readonly storesZones?: true;
-  /**
-   * Returns false if the nodes of such a lab are not joined to a cluster, because the user wants to do that. By default
-   * they are joined.
-   */
-  formsCluster?(request: LabRequest): boolean;
 }
 
 /** A network that nodes are connected to. */

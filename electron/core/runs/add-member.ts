@@ -16,9 +16,8 @@ import { refuseDuringRecovery } from './recovery/retained-nodes.ts';
 import { refuseAnyCut } from './refuse-cuts.ts';
 import { chooseJoinZone, withNodeZones } from './node-zones.ts';
 import type { JoinRequest } from '../recipes/lab.ts';
-
-/** Whether the lab's nodes are joined into a cluster. True unless the recipe says otherwise for this request. */
-const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster?.(request) ?? true;
+import { shouldFormCluster } from '../recipes/by-hand.ts';
+import { pauseBeforeJoin } from './form-rest.ts';
 
 /**
  * Reads the lab that a new node is about to join. If something blocks the join that should pass by itself, first waits
@@ -30,7 +29,7 @@ export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJust
     const isWorthWaiting = hasMemberJustLeft || isElecting(view);
     return isWorthWaiting ? explainJoinRefusal(view) : null;
   };
-  const mustWait = lab.view !== null && formsCluster(lab) && findTemporaryObstacle(lab.view) !== null;
+  const mustWait = lab.view !== null && shouldFormCluster(lab.request) && findTemporaryObstacle(lab.view) !== null;
   if (!mustWait) return lab;
   try {
     await deps.labs.waitFor(name, findTemporaryObstacle, {
@@ -57,23 +56,26 @@ function isElecting({ databases }: LabView): boolean {
 export async function buildJoinSteps(
   deps: RunsDeps,
   lab: LabWithRecipe,
-  { node, zone = chooseJoinZone(lab, node), memberName }: JoinRequest,
+  { node, zone = chooseJoinZone(lab, node), memberName, isStepByStep }: JoinRequest,
 ): Promise<readonly Step[]> {
   const { recipe, ...labState } = lab;
   const { request, resources, view } = labState;
   refuseAnyCut(request.name, resources, 'A node cannot be added');
   await refuseDuringRecovery(deps, request.name);
   const { image, buildSteps, isInUse } = await chooseImage(deps, lab);
-  if (view !== null && formsCluster(lab)) assertNodeCanJoin(view);
+  if (view !== null && shouldFormCluster(lab.request)) assertNodeCanJoin(view);
   const recipeSteps = recipe.planAddMember({ ...labState, image, node, zone, memberName });
-  const plan = withNodeZones(recipeSteps, new Map([[node, zone]]));
+  const plan = withNodeZones(
+    isStepByStep === true ? pauseBeforeJoin(recipeSteps) : recipeSteps,
+    new Map([[node, zone]]),
+  );
   const steps = isInUse === true ? withBaseOfExistingNodes(plan, resources) : plan;
   refuseIfNeededNodeIsDown(lab, steps, node);
   const changes = steps.filter((step) => !isCheckStep(step));
   return [
     ...steps.filter(isCheckStep),
     ...buildSteps,
-    ...changes.map((step) => (formsCluster(lab) ? withUndoGuard(step, node) : step)),
+    ...changes.map((step) => (shouldFormCluster(lab.request) ? withUndoGuard(step, node) : step)),
   ];
 }
 

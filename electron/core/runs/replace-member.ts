@@ -36,7 +36,7 @@ export async function planReplace(
   deps: RunsDeps,
   planner: RunPlanner,
   lab: string,
-  removalRequest: RemovalRequest,
+  { isStepByStep, ...removalRequest }: RemovalRequest & Pick<JoinRequest, 'isStepByStep'>,
 ): Promise<RunPlan> {
   const { node } = removalRequest;
   const title = formatReplaceTitle(lab, node);
@@ -57,7 +57,7 @@ export async function planReplace(
   const recorded = remainingWork?.do === 'replace-member' ? remainingWork : undefined;
   const zone = recorded?.zone ?? mapCurrentZones(labState).get(node);
   const memberName = findCustomMemberName(view, node) ?? recorded?.memberName;
-  const joinRequest = { node, zone, memberName };
+  const joinRequest = { node, zone, memberName, isStepByStep };
   if (!needsRemoval) return planJoin(deps, planner, lab, joinRequest, { hasOldNodeJustLeft: false });
   // Creating the new node needs the user's approval of the recipe, as a deploy does. So before anything is removed,
   // plan a deploy as if the lab had no nodes, only to check that approval.

@@ -31,7 +31,7 @@ import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
 import { getActionWork } from './action-work.ts';
 import { assertStepsApproved } from './approval.ts';
-import { findLabRecipe, getLabRecipe } from '../recipes/catalogue.ts';
+import { findLabRecipe } from '../recipes/catalogue.ts';
 import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
 import { actionRemedy } from '../../../shared/verdict/remedy.ts';
 import { recordOpenChange, planRestOfChange } from './recovery/rest-of-change.ts';
@@ -40,6 +40,9 @@ import { formatDiskFaultTitle } from '../../../shared/model/disk.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.ts';
 import { requireZoneName } from '../requests/read-zones.ts';
+import { shouldFormCluster } from '../recipes/by-hand.ts';
+import { planRestOfForming } from './form-rest.ts';
+import { planReset } from './reset-node.ts';
 
 /**
  * The entry point for every change that a user can request for a lab: deploy, finish, membership changes, actions,
@@ -91,10 +94,11 @@ export class Runs extends LiveRuns {
    * 4. Complete the deploy, and run its remaining follow-up actions.
    * @param firstFollowUpNumber the follow-up action to continue with, counted from 1. By default the first one that has
    *   not run
+   * @param formsCluster whether to run the steps that the user has not typed yet, in place of plan 4
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user must decide
    *   whether to repeat it
    */
-  async finish(lab: string, firstFollowUpNumber?: number): Promise<{ readonly runId: string }> {
+  async finish(lab: string, firstFollowUpNumber?: number, formsCluster = false): Promise<{ readonly runId: string }> {
     // If the lab only existed for a trial that was interrupted, all that remains to do is to destroy it.
     if ((await this.deps.trials?.isAbandonedTrialLab(lab)) === true) return this.destroy(lab);
     const runId = await this.startRun(lab, async (planner, deps) => {
@@ -120,6 +124,7 @@ export class Runs extends LiveRuns {
         (await this.deps.trials?.planInterruptedTrialCleanup(deps, planner, lab)) ??
         (await planSnapshotRollback(deps, lab)) ??
         (await planRestOfChange(deps, planner, lab)) ??
+        (formsCluster ? await planRestOfForming(deps, lab) : null) ??
         planFinishAfterRowRemoval();
       const runPlan = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
       return { ...runPlan, equivalentRemedy: { do: 'finish' } };
@@ -137,7 +142,11 @@ export class Runs extends LiveRuns {
    * @param zone an existing zone, or a valid name for a new one
    * @throws LabError 'input/invalid' if the lab has the maximum number of nodes, or a member without a container
    */
-  async addMember(lab: string, zone?: string): Promise<{ readonly runId: string; readonly node: string }> {
+  async addMember(
+    lab: string,
+    zone?: string,
+    isStepByStep = false,
+  ): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
     const { found: resources, view } = await inspectLab(this.deps, lab);
     const info = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, resources), resources)?.info;
@@ -152,7 +161,7 @@ export class Runs extends LiveRuns {
         equivalentRemedy: { do: 'add-member' },
         work: { kind: 'join', nodes: [node] },
       },
-      (planner) => planner.addMember(lab, { node, zone }),
+      (planner) => planner.addMember(lab, { node, zone, isStepByStep }),
     );
     return { runId, node };
   }
@@ -187,7 +196,12 @@ export class Runs extends LiveRuns {
   }
 
   /** Replaces a node with an empty one of the same name. @throws LabError as {@link removeMember} */
-  async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
+  async replaceMember(
+    lab: string,
+    node: string,
+    force: boolean,
+    isStepByStep = false,
+  ): Promise<{ readonly runId: string }> {
     const equivalentRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
     const runIdentity = {
       kind: 'remove-node',
@@ -197,7 +211,9 @@ export class Runs extends LiveRuns {
       work: { kind: 'replace', nodes: [node] },
     } as const;
     return {
-      runId: await this.beginChange(runIdentity, (planner, deps) => planReplace(deps, planner, lab, { node, force })),
+      runId: await this.beginChange(runIdentity, (planner, deps) =>
+        (isStepByStep ? planReset : planReplace)(deps, planner, lab, { node, force }),
+      ),
     };
   }
 
@@ -372,7 +388,7 @@ export class Runs extends LiveRuns {
   }
 
   #chooseEngine(request: LabRequest): Promise<Engine> {
-    const formsCluster = getLabRecipe(this.deps.recipes, request).formsCluster?.(request) ?? true;
+    const formsCluster = shouldFormCluster(request);
     return chooseEngine(this.deps.engine, {
       request,
       formsCluster,

@@ -56,3 +56,17 @@ export function toShellVariableName(captureName: string): string {
   // A variable name must not begin with a digit, so such a name gets a leading underscore.
   return captureName.replaceAll(/[^A-Za-z0-9_]/g, '_').replace(/^(?=\d)/, '_');
 }
+
+/**
+ * Formats the product's command for a list of steps: one line, without its stdin. A value that has not been captured
+ * yet is a name in capitals, as in a manual, e.g. `TOKEN` for `token:node-2`.
+ */
+export function formatMainCommand(command: NodeCommand, capturedValues: ReadonlyMap<string, string>): string {
+  const formatArgument = (argument: CommandArgument) =>
+    formatShellLine([
+      typeof argument === 'string'
+        ? argument
+        : (capturedValues.get(argument.captured) ?? argument.captured.replace(/:.*/, '').toUpperCase()),
+    ]);
+  return command.formatMainLine?.(capturedValues) ?? command.words.map(formatArgument).join(' ');
+}

@@ -5,7 +5,8 @@ import type { CommandView, StepState, StepView } from '../../../shared/model/run
 import type { EngineCommandLines } from '../../engines/traits.ts';
 import { abridgeStep, listLedgerCommands, type LedgerCommand } from './ledger.ts';
 import { SecretMasker } from './secrets.ts';
-import type { Step } from './step.ts';
+import type { Step, NodeCommand } from './step.ts';
+import { formatMainCommand } from './command-line.ts';
 
 /** How much of a command's output is retained, counted from its end. */
 const maxOutputChars = 16 * 1024;
@@ -21,6 +22,8 @@ export interface CommandRecord {
   line: string;
   /** Set if the command starts, stops or kills a node. */
   readonly powerChange?: PowerChange | undefined;
+  /** Set for a command in a node. */
+  readonly planned?: NodeCommand | undefined;
   state: StepState;
   startedAt: Millis | null;
   endedAt: Millis | null;
@@ -128,6 +131,10 @@ export class ExecutionRecord {
 
   /** Creates the record of a step that has not started, with a record for each command that it will run. */
   #createStepRecord(step: Step): StepRecord {
+    for (const { capture, value } of step.knownValues ?? []) {
+      this.capturedOutputs.set(capture.name, value);
+      if (capture.secret) this.secrets.add(value, capture.hasUnknownFormat);
+    }
     const printsSecretByCommand =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
     const commands = listLedgerCommands(abridgeStep(step), this.engineCommandLines, this.lab).map((command, index) =>
@@ -152,16 +159,27 @@ export class ExecutionRecord {
     const output = isOutputHidden ? '' : this.secrets.mask(command.output);
     const { on, state, startedAt, endedAt, exitCode } = command;
     const hasSecret = command.printsSecret || line !== command.line || output !== command.output;
-    return { on, line, state, startedAt, endedAt, exitCode, output, hasSecret };
+    return { on, line, state, startedAt, endedAt, exitCode, output, hasSecret, ...this.#describeGuide(command) };
+  }
+
+  #describeGuide({ planned }: CommandRecord): Pick<CommandView, 'guide'> {
+    if (planned?.guide === undefined) return {};
+    const { id, result, title, explanation } = planned.guide;
+    const shown = planned.isMain && this.secrets.mask(formatMainCommand(planned, this.capturedOutputs));
+    return { guide: { id, result, title, explanation, ...(shown && { shown }) } };
   }
 }
 
 /** Creates the record of a command that has not started. */
-export function createCommandRecord({ on, line, powerChange }: LedgerCommand, printsSecret: boolean): CommandRecord {
+export function createCommandRecord(
+  { on, line, powerChange, planned }: LedgerCommand,
+  printsSecret: boolean,
+): CommandRecord {
   return {
     on,
     line,
     powerChange,
+    planned,
     state: 'todo',
     startedAt: null,
     endedAt: null,

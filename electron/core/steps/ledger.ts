@@ -6,7 +6,7 @@ import { fillNodeCommandTemplates } from '../../../shared/node-command-templates
 import { labelKeys } from '../../engines/labels.ts';
 import type { EngineCommandLines } from '../../engines/traits.ts';
 import { formatCommandLine } from './command-line.ts';
-import type { Step } from './step.ts';
+import type { Step, NodeCommand } from './step.ts';
 
 /** One entry of the ledger: a command that a step will run, as it is shown to the user. */
 export interface LedgerCommand {
@@ -16,6 +16,8 @@ export interface LedgerCommand {
   readonly line: string;
   /** Set if the command starts, stops or kills a node. */
   readonly powerChange?: PowerChange | undefined;
+  /** Set for a command in a node. */
+  readonly planned?: NodeCommand | undefined;
 }
 
 /**
@@ -62,7 +64,9 @@ export function listLedgerCommands(
         ...step.nodes.flatMap(({ name }) => actOnNode('start', name)),
       ];
     case 'commands':
-      return step.chains.flat().map((command) => ({ on: command.node, line: formatCommandLine(command) }));
+      return step.chains
+        .flat()
+        .map((command) => ({ on: command.node, line: formatCommandLine(command), planned: command }));
     case 'copy':
       return step.to.flatMap((targetNode) =>
         onEngine(

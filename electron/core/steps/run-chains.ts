@@ -221,7 +221,10 @@ async function retryWhileRefused(
 function createChainEntry(nodeCommand: NodeCommand, { record: executionRecord }: ExecutionContext): ChainEntry {
   const { node: on, capture } = nodeCommand;
   const line = formatCommandLine(nodeCommand, executionRecord.capturedOutputs);
-  return { nodeCommand, commandRecord: createCommandRecord({ on, line }, capture?.secret === true) };
+  return {
+    nodeCommand,
+    commandRecord: createCommandRecord({ on, line, planned: nodeCommand }, capture?.secret === true),
+  };
 }
 
 /**

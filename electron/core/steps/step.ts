@@ -2,6 +2,7 @@ import type { PowerChange } from '../../../shared/model/history.ts';
 import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeAddress } from '../../../shared/model/node.ts';
+import type { GuideStep } from './guide.ts';
 
 /**
  * One argument of a command: literal text, or a reference to the trimmed output of an earlier command, by the name of
@@ -44,6 +45,8 @@ export interface NodeCommand {
      * and no part of such a secret is shown.
      */
     readonly hasUnknownFormat?: true;
+    /** For a command of a `GuideStep`: prints the value again after the user has run the step, and changes nothing. */
+    readonly recall?: NodeCommand;
   };
   /**
    * The command's stdin: these parts concatenated, with a newline at the end. An exported script uses a here-document.
@@ -59,6 +62,14 @@ export interface NodeCommand {
    * it is zero.
    */
   readonly expectsFailure?: true;
+  /** The step of the product's guide that the command belongs to. Missing for Quorate's plumbing. */
+  readonly guide?: GuideStep;
+  /** Set on the command that stands for its `guide` step in a list. */
+  readonly isMain?: true;
+  /** For a script: returns the line in it that runs the product, with the values that are known. */
+  readonly formatMainLine?: (capturedValues: ReadonlyMap<string, string>) => string;
+  /** For a script: returns an equivalent that is shorter to type. */
+  readonly byHand?: (capturedValues: ReadonlyMap<string, string>) => NodeCommand | string;
 }
 
 /** A recipe's explanation of why a command failed, and optionally how to fix it. */
@@ -162,6 +173,8 @@ interface StepBase {
    * anything if the reason persists.
    */
   readonly undoGuard?: (view: LabView) => string | null;
+  /** What commands have captured that the user has run in place of this plan's earlier steps. */
+  readonly knownValues?: readonly { readonly capture: NonNullable<NodeCommand['capture']>; readonly value: string }[];
 }
 
 /**

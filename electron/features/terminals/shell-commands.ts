@@ -18,6 +18,9 @@ export interface CommandEnd {
  */
 export type OnCommand = (text: string) => ((end: CommandEnd) => void) | null;
 
+/** Called with the text of a command when it has ended. */
+export type OnCommandEnded = (text: string, end: CommandEnd) => void;
+
 /** The size limit of a mark, and of the captured output of a command. */
 const maxCaptureBytes = 64 * 1024;
 /**
@@ -28,7 +31,9 @@ export const brokenPipeExitCode = 141;
 const markPrefix = Buffer.from(markStart);
 
 interface RunningCommand {
-  readonly onEnd: (end: CommandEnd) => void;
+  readonly text: string;
+  /** Null if nobody waits for its end. */
+  readonly onEnd: ((end: CommandEnd) => void) | null;
   readonly outputChunks: Buffer[];
   outputBytes: number;
   /** The exit code of the first part that has failed, or 0 so far. */
@@ -46,19 +51,21 @@ interface RunningCommand {
 export class ShellCommands {
   /** The beginning of a mark whose end has not arrived yet. */
   #partialMark = Buffer.alloc(0);
-  /** The running command, if `onCommand` has asked to be told of its end. */
-  #watchedCommand: RunningCommand | null = null;
+  #runningCommand: RunningCommand | null = null;
   /** `busy` after Enter, `prompting` between the prompt's mark and its text, and then `idle`. */
   #state: 'busy' | 'prompting' | 'idle' = 'busy';
   /** The input since the Enter that submitted the current command. */
   #typedAhead = '';
   #lastExitCode = 0;
-  #isCommandRunning = false;
 
-  /** @param onPrompt called with the exit status when the shell waits for input again */
+  /**
+   * @param onPrompt called with the exit status when the shell waits for input again
+   * @param onAnyEnd called at the end of every command. Unlike a function from `onCommand`, it waits for none
+   */
   constructor(
     private readonly onCommand: OnCommand,
     private readonly onPrompt: (status: number) => void,
+    private readonly onAnyEnd: OnCommandEnded = () => undefined,
   ) {}
 
   /** Whether the shell shows its prompt, and Enter was not pressed since. */
@@ -68,7 +75,7 @@ export class ShellCommands {
 
   /** Whether a program is running whose end nobody waits for, e.g. an editor. It would receive the next keys. */
   get isUnwatchedCommandRunning(): boolean {
-    return this.#isCommandRunning && this.#watchedCommand === null;
+    return this.#runningCommand?.onEnd === null;
   }
 
   /** Processes the keys that are sent to the shell. */
@@ -105,7 +112,6 @@ export class ShellCommands {
   /** Call this when the shell has exited. */
   handleShellExit(): void {
     this.#finishCommand(/* exit code */ null);
-    this.#isCommandRunning = false;
     this.#state = 'busy';
   }
 
@@ -117,16 +123,16 @@ export class ShellCommands {
       this.#state = 'idle';
       this.onPrompt(this.#lastExitCode);
     }
-    if (this.#watchedCommand === null) return;
-    this.#watchedCommand.outputBytes += bytes.length;
-    if (this.#watchedCommand.outputBytes <= maxCaptureBytes) this.#watchedCommand.outputChunks.push(Buffer.from(bytes));
+    if (this.#runningCommand === null) return;
+    this.#runningCommand.outputBytes += bytes.length;
+    if (this.#runningCommand.outputBytes <= maxCaptureBytes) this.#runningCommand.outputChunks.push(Buffer.from(bytes));
   }
 
   /** Applies a mark: records a failure, or ends the previous command and, for `start`, begins the next. */
   #handleMark(mark: string): void {
     const [kind, status = '', pipeStatuses = '', ...textParts] = mark.split(';');
     if (kind === 'failed') {
-      if (this.#watchedCommand?.firstFailureCode === 0) this.#watchedCommand.firstFailureCode = Number(status);
+      if (this.#runningCommand?.firstFailureCode === 0) this.#runningCommand.firstFailureCode = Number(status);
       return;
     }
     // Both `start` and `prompt` end the previous command, because of several pasted commands only the last one is
@@ -135,7 +141,6 @@ export class ShellCommands {
     this.#finishCommand(this.#lastExitCode);
     this.#state = kind === 'prompt' ? 'prompting' : 'busy';
     if (kind === 'prompt') this.#typedAhead = '';
-    this.#isCommandRunning = kind === 'start';
     if (kind !== 'start') return;
     // Strip the entry number that `history` prints first.
     const commandText = textParts
@@ -143,22 +148,24 @@ export class ShellCommands {
       .replace(/^ *\d+[* ] /, '')
       .replaceAll('\r', '');
     const onEnd = this.onCommand(commandText);
-    if (onEnd !== null) this.#watchedCommand = { onEnd, outputChunks: [], outputBytes: 0, firstFailureCode: 0 };
+    this.#runningCommand = { text: commandText, onEnd, outputChunks: [], outputBytes: 0, firstFailureCode: 0 };
   }
 
-  /** Reports the end of the watched command, if any. An earlier failure within it replaces the exit code. */
+  /** Reports the end of the running command, if any. An earlier failure within it replaces the exit code. */
   #finishCommand(exitCode: number | null): void {
-    if (this.#watchedCommand === null) return;
-    const { onEnd, outputChunks, outputBytes, firstFailureCode } = this.#watchedCommand;
-    this.#watchedCommand = null;
+    if (this.#runningCommand === null) return;
+    const { text, onEnd, outputChunks, outputBytes, firstFailureCode } = this.#runningCommand;
+    this.#runningCommand = null;
     const hasEarlierFailure = exitCode !== null && firstFailureCode !== 0;
-    onEnd({
+    const end = {
       exitCode: hasEarlierFailure ? firstFailureCode : exitCode,
       output:
         outputBytes > maxCaptureBytes
           ? null
           : extractPrintedText(Buffer.concat(outputChunks).toString(), this.#typedAhead),
-    });
+    };
+    onEnd?.(end);
+    this.onAnyEnd(text, end);
   }
 }
 

@@ -7,7 +7,7 @@ import { TerminalFeed } from './feed.ts';
 import { OutputThrottle } from './output-throttle.ts';
 import { PromptGate } from './prompt-gate.ts';
 import { HeadlessScreen, type ScreenSize } from './screen.ts';
-import type { OnCommand } from './shell-commands.ts';
+import type { OnCommand, OnCommandEnded } from './shell-commands.ts';
 import { TerminalTypist } from './typist.ts';
 
 /**
@@ -51,6 +51,7 @@ export interface TerminalOptions {
   readonly size: ScreenSize;
   /** Called with the commands that the user types. */
   readonly onCommand?: OnCommand;
+  readonly onCommandEnded?: OnCommandEnded;
   /** Called when the shell waits for a command. */
   readonly onIdle?: () => void;
 }
@@ -98,6 +99,7 @@ export class Terminal {
         this.#promptGate?.open();
         onIdle();
       },
+      options.onCommandEnded,
     );
     this.#title = options.node;
     this.#size = options.size;

@@ -12,6 +12,7 @@ import { buildNodeNameVariables } from './node-names.ts';
 import type { ScreenSize } from './screen.ts';
 import { hookEnvironment } from './shell-hooks.ts';
 import { Terminal } from './terminal.ts';
+import { recordTypedCommand } from '../../core/forming/typed-commands.ts';
 
 /** A login shell, so that it reads the profile of the node. */
 const shellArgv = ['bash', '-l'];
@@ -165,6 +166,10 @@ export class Terminals {
       onCommand: (text) => {
         this.#onCommandEntered?.(lab, node, text);
         return this.shells.onCommandStarted(terminal, text);
+      },
+      onCommandEnded: (text, { exitCode, output }) => {
+        if (exitCode !== null)
+          void recordTypedCommand(this.#engine, lab, { node, text, exitCode, output: output ?? '', at: Date.now() });
       },
       onIdle: () => this.shells.onShellIdle(),
     });

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { buildKeystrokes } from '../../../shared/walkthrough/terminal-keys.ts';
-import { ShellCommands, type CommandEnd, type OnCommand } from './shell-commands.ts';
+import { ShellCommands, type CommandEnd, type OnCommand, type OnCommandEnded } from './shell-commands.ts';
 
 export interface TypeOptions {
   /** The milliseconds after which the command is interrupted with Ctrl-C. */
@@ -30,6 +30,7 @@ export class TerminalTypist {
     private readonly write: (keys: Uint8Array) => void,
     onCommand: OnCommand,
     onIdle: () => void,
+    onCommandEnded?: OnCommandEnded,
   ) {
     this.commandTracker = new ShellCommands(
       (text) => {
@@ -41,6 +42,7 @@ export class TerminalTypist {
         this.#runningInput?.finish(shellStatus);
         onIdle();
       },
+      onCommandEnded,
     );
   }
 

@@ -73,6 +73,5 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     // The daemons respond even if they have not joined a cluster.
     respondsWithoutCluster: true,
     storesZones: true,
-    formsCluster: ({ settings }) => settings['form'] !== false,
   });
 }

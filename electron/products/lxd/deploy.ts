@@ -39,6 +39,8 @@ import { sortByConnectivity } from '../../core/recipes/across-cuts.ts';
 import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
 import { importTinyImageStep } from './tiny-image.ts';
 import { alternateZones, failureDomainSteps, getIntendedZone } from './zones.ts';
+import { bootstrapOf, guided, joinOf } from '../../core/steps/guide.ts';
+import { readLxdToken } from './token.ts';
 
 /**
  * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. One node bootstraps the
@@ -51,7 +53,7 @@ import { alternateZones, failureDomainSteps, getIntendedZone } from './zones.ts'
 export function planLxdDeployment(dialect: LxdLabDialect, lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readLxdSettings(dialect, request);
-  const nodes = listNodesToDeploy(request, lab.resources).map((node) => getNodeAddresses(node, subnets));
+  const nodes = listNodesToDeploy(lab).map((node) => getNodeAddresses(node, subnets));
   const nodeKind = buildLxdNodeKind(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, dialect.kind, nodeKind),
@@ -141,6 +143,11 @@ export function daemonsReadyStep(dialect: LxdLabDialect, nodes: readonly LxdNode
 function bootstrapStep(dialect: LxdLabDialect, peer: LxdNode, nodes: readonly LxdNode[], settings: LxdSettings): Step {
   const readyStep = daemonsReadyStep(dialect, nodes);
   const { bootstrapPreseed, offlineThreshold } = settings;
+  const guide = {
+    ...bootstrapOf(peer.node, 'bootstrap'),
+    title: `Bootstrap ${peer.node}`,
+    explanation: `${peer.node} gets an address, a storage pool and a network, and becomes a cluster of one member.`,
+  };
   const bootstrapCommands: readonly NodeCommand[] = [
     ...(usesPlaceholder(bootstrapPreseed, 'PASSWORD') ? [generatePasswordCommand(peer.node)] : []),
     preseedCommand(dialect, peer.node, fillBootstrapPreseed(settings, peer)),
@@ -156,7 +163,18 @@ function bootstrapStep(dialect: LxdLabDialect, peer: LxdNode, nodes: readonly Lx
     prepareRetry: retryBootstrap(dialect, peer),
     explainFailure: createLxdErrorExplainer(dialect, 'bootstrap'),
     // Each node has one chain, which waits for its daemon. The peer's chain then bootstraps.
-    chains: readyStep.chains.map((chain) => (chain[0]?.node === peer.node ? [...chain, ...bootstrapCommands] : chain)),
+    chains: readyStep.chains.map((chain) =>
+      chain[0]?.node === peer.node
+        ? [
+            ...chain,
+            ...guided(
+              guide,
+              bootstrapCommands,
+              bootstrapCommands.findIndex(({ stdin }) => stdin !== undefined),
+            ),
+          ]
+        : chain,
+    ),
     runsAsEachNodeStarts: true,
   };
 }
@@ -211,8 +229,23 @@ export function lxdJoinSteps(
   // networks that the preseed does not know. A preseed that the user wrote is not extended.
   const usesDefaultPreseed = joinPreseed === joinTemplate('token');
   const needsNetworkParents = dialect.kind === 'incus' && isAddedToRunningLab && usesDefaultPreseed;
-  const chain = [
-    ...(needsNetworkParents ? [readNetworkParents(dialect, peer.node)] : []),
+  const tokenGuide = {
+    ...joinOf(node, 'add'),
+    title: `Create a token for ${node}`,
+    explanation: `${peer.node} prints a token with the cluster's addresses and fingerprint. It works once, for the name ${node}.`,
+    probe: lxdClientCommand(dialect, peer.node, 'cluster', 'list-tokens', '--format', 'csv'),
+    readToken: (csv: string) => readLxdToken(csv, node),
+  };
+  const joinGuide = {
+    ...joinOf(node, 'join'),
+    title: `Join ${node}`,
+    explanation: `${node} gives up its own database, takes over the cluster's configuration, and becomes a member.`,
+    cleanUp: [
+      failIfNodeHasLocalData(dialect, node),
+      ...buildResetAfterFailedJoinCommands(dialect, peer.node, nonMember),
+    ],
+  };
+  const joinCommands = [
     ...(separateApiAddress === null
       ? []
       : [buildSetConfigCommand(dialect, node, 'core.https_address', `${separateApiAddress}:8443`)]),
@@ -221,13 +254,17 @@ export function lxdJoinSteps(
       ...(needsNetworkParents ? ['  ', capturedNetworkParents] : []),
     ]),
   ];
+  const chain = [
+    ...(needsNetworkParents ? [readNetworkParents(dialect, peer.node)] : []),
+    ...guided(joinGuide, joinCommands),
+  ];
   return [
     ...(usesPlaceholder(joinPreseed, 'TOKEN')
       ? [
           commandsStep(
             `add:${node}`,
             `Create a token for ${node}`,
-            [[buildLxdAddMemberCommand(dialect, peer.node, node)]],
+            [guided(tokenGuide, [buildLxdAddMemberCommand(dialect, peer.node, node)])],
             {
               explainFailure: createLxdErrorExplainer(dialect),
               prepareRetry: retryTokenCreation(dialect, peer.node),

@@ -89,7 +89,6 @@ describe('a lab of three', () => {
   it('does not form a cluster if the user wants to do that', () => {
     const request = buildLxdRequest(lxd, { form: false });
     expect(listPlanStepIds(planLxdDeploy(lxd, request))).toEqual(['image', 'networks', 'nodes', 'ready']);
-    expect(lxd.formsCluster?.(request)).toBe(false);
     const none = { 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' } as const;
     expect(
       listPlanStepIds(lxd.planAddMember({ request, subnets, image: 'tag', ...buildLxdLabState(none), node: 'node-4' })),

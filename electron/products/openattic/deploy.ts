@@ -4,7 +4,7 @@ import type { Step, StepOf } from '../../core/steps/step.ts';
 import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, listNodesToDeploy } from '../../core/recipes/lab-objects.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
-import { shouldSetUpServers, withoutEmptySteps } from '../postgres/deploy.ts';
+import { withoutEmptySteps } from '../postgres/deploy.ts';
 import {
   requirePostgresDatabase,
   getNodeHostAddress,
@@ -21,9 +21,12 @@ import {
   restartPostgresCommand,
   pointHostToDatabaseCommand,
   writeDatabaseIniCommand,
+  databaseIniFile,
 } from './commands.ts';
 import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './hosts.ts';
-import { type PostgresServer } from '../postgres/commands.ts';
+import { type PostgresServer, postgresConfigFolder } from '../postgres/commands.ts';
+import { shouldFormCluster, hasJoined, shellProbe } from '../../core/recipes/by-hand.ts';
+import { bootstrapOf, guided, joinOf } from '../../core/steps/guide.ts';
 
 /**
  * Plans the deployment of an openATTIC lab, whose nodes share one PostgreSQL database. openATTIC calls a node a host.
@@ -35,8 +38,8 @@ import { type PostgresServer } from '../postgres/commands.ts';
  * 4. Install the other hosts, which registers them in the database.
  */
 export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
-  const { request, subnets, image, resources, view } = lab;
-  const nodes = listNodesToDeploy(request, resources);
+  const { request, subnets, image, view } = lab;
+  const nodes = listNodesToDeploy(lab);
   const [firstNode = ''] = nodes;
   const nodeKind = openatticNodeKind(image);
   const infrastructureSteps = [
@@ -48,13 +51,18 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
       firstNode,
     ),
   ];
-  if (!shouldSetUpServers(request)) return infrastructureSteps;
+  if (!shouldFormCluster(request)) return infrastructureSteps;
   const registeredNodes = listRegisteredHosts(view);
   const isNewLab = registeredNodes.length === 0;
   const unregisteredNodes = nodes.filter((node) => !registeredNodes.includes(node));
   const primary = isNewLab ? firstNode : requirePrimaryNode(requirePostgresDatabase(lab));
   const joiningNodes = unregisteredNodes.filter((node) => node !== primary);
-  const firstHostChains = isNewLab ? [[installOpenatticCommand(primary)]] : [];
+  const guide = {
+    ...bootstrapOf(primary, 'install'),
+    title: `Install the first host`,
+    explanation: `Creates the database on ${primary}, and registers the host in it.`,
+  };
+  const firstHostChains = isNewLab ? [guided(guide, [installOpenatticCommand(primary)])] : [];
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
@@ -73,6 +81,42 @@ export function joinHostsSteps(lab: LabContext, primary: string, joiningNodes: r
   if (joiningNodes.length === 0) return [];
   const joiningHostNames = formatList(joiningNodes.map(getOpenatticHostName));
   const joiningAddresses = joiningNodes.map((node) => getNodeHostAddress(lab, node));
+  const primaryAddress = getNodeHostAddress(lab, primary);
+  const pointGuide = (node: string) => ({
+    ...joinOf(node, 'point'),
+    result: 'Point the other hosts to the database',
+    title: `Point ${node} to the database`,
+    explanation: `Gives ${node} the host and the password of the database on ${primary}.`,
+    probe: nodeCommand(
+      node,
+      'grep',
+      '-qE',
+      `^host *= *(${getOpenatticHostName(primary)}|${primary}|${primaryAddress})`,
+      databaseIniFile,
+    ),
+  });
+  const allowGuide = {
+    id: 'allow',
+    result: 'Open the database',
+    subject: joiningNodes[0] ?? primary,
+    title: 'Let the other hosts connect',
+    explanation: `PostgreSQL listens on the address of ${primary} after its restart, and pg_hba.conf admits the other hosts.`,
+    probe: shellProbe(
+      primary,
+      [
+        `pg_isready -h ${primaryAddress}`,
+        ...joiningAddresses.map(
+          (address) => `grep -qE '^host.*(${address}/|samenet|\\.0/(24|16))' ${postgresConfigFolder}/pg_hba.conf`,
+        ),
+      ].join(' && '),
+    ),
+    isDone: (view: LabView) => joiningNodes.every((node) => hasJoined(view, node)),
+  };
+  const installGuide = (node: string) => ({
+    ...joinOf(node, 'install'),
+    title: `Install ${node}`,
+    explanation: `${node} finds the shared database, and registers itself there.`,
+  });
   return [
     ...(lab.view === null
       ? [
@@ -82,25 +126,29 @@ export function joinHostsSteps(lab: LabContext, primary: string, joiningNodes: r
           commandsStep(
             'remote',
             `Step 2: configure the database on ${joiningHostNames}`,
-            joiningNodes.map((node) => [writeDatabaseIniCommand(node, locateServer(lab, primary))]),
+            joiningNodes.map((node) =>
+              guided(pointGuide(node), [writeDatabaseIniCommand(node, locateServer(lab, primary))]),
+            ),
           ),
         ]
       : [
           commandsStep('remote', `Step 2: configure the database on ${joiningHostNames}`, [
-            copyDatabaseIniCommands(joiningNodes, locateServer(lab, primary)),
+            copyDatabaseIniCommands(joiningNodes, locateServer(lab, primary)).flatMap((command) =>
+              command.node === primary ? [command] : guided(pointGuide(command.node), [command]),
+            ),
           ]),
         ]),
     commandsStep('database', `Step 3: let ${joiningHostNames} use the database on ${getOpenatticHostName(primary)}`, [
-      [
-        ...setListenAddressCommands(primary, getNodeHostAddress(lab, primary)),
+      guided(allowGuide, [
+        ...setListenAddressCommands(primary, primaryAddress),
         ...allowHostsCommands(primary, joiningAddresses),
         restartPostgresCommand(primary),
-      ],
+      ]),
     ]),
     commandsStep(
       'others',
       `Step 4: set up ${joiningHostNames}`,
-      joiningNodes.map((node) => [installOpenatticCommand(node)]),
+      joiningNodes.map((node) => guided(installGuide(node), [installOpenatticCommand(node)])),
     ),
   ];
 }

@@ -5,7 +5,6 @@ import { waitForExitCommand } from '../../core/recipes/commands.ts';
 import { createPostgresClientSpec } from '../postgres/canary.ts';
 import { postgresReplicaComparer } from '../postgres/replicas/replica-comparer.ts';
 import { postgresNetworks } from '../postgres/commands.ts';
-import { shouldSetUpServers } from '../postgres/deploy.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
 import { createPostgresTestClient } from '../postgres/test-client.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
@@ -34,6 +33,7 @@ import { postgresDisk } from '../postgres/disk.ts';
 import { openatticFiles } from './files.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { openatticSolutions } from './solutions.ts';
+import { shouldFormCluster } from '../../core/recipes/by-hand.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streamingReplication } as const;
 
@@ -95,7 +95,7 @@ export const openattic = defineRecipe({
     variables: {
       OPENATTIC_URLS: lab.members.map(({ address }) => `http://${address}:8080/openattic/api`).join(','),
       // A host that is set up by hand has no token yet.
-      ...(shouldSetUpServers(lab.request) && { OPENATTIC_TOKEN: (await lab.exec(['oaconfig', 'token'])).trim() }),
+      ...(shouldFormCluster(lab.request) && { OPENATTIC_TOKEN: (await lab.exec(['oaconfig', 'token'])).trim() }),
     },
   }),
   image: 'openattic',
@@ -107,7 +107,6 @@ export const openattic = defineRecipe({
   ],
   networks: () => postgresNetworks,
   planDeploy: planOpenatticDeployment,
-  formsCluster: shouldSetUpServers,
   listDatabasesStartingAsPrimary,
   planAddMember: planOpenatticHostAddition,
   planRemoveMember: planOpenatticHostRemoval,

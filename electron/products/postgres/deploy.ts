@@ -4,7 +4,7 @@ import type { LabRequest } from '../../../shared/model/request.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
-import { commandsStep } from '../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, listNodesToDeploy, type NodeKind } from '../../core/recipes/lab-objects.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { findReplica } from '../../core/recipes/manual-promotion.ts';
@@ -19,12 +19,14 @@ import {
   capturePasswordsCommands,
   postgresNetworks,
   generatePasswordCommand,
-  passwordCaptureNames,
   startNewPostgresCommand,
   startPostgresCommand,
   writePasswordsCommands,
   writeReplicationSettingsCommand,
   postgresDataFolder,
+  postgresConfigFolder,
+  replicatorPasswordFile,
+  postgresUnit,
 } from './commands.ts';
 import { adaptCopiedSettingsCommand } from './standby-settings.ts';
 import { postgresHealthStep } from './health-step.ts';
@@ -35,6 +37,8 @@ import {
   locateServer,
 } from './server-state.ts';
 import { installConfigFilesCommands, readConfigFilesStep } from './new-standby.ts';
+import { shouldFormCluster, shellProbe } from '../../core/recipes/by-hand.ts';
+import { bootstrapOf, guided, joinOf, onlyByProbe } from '../../core/steps/guide.ts';
 
 /** The name of the PostgreSQL role that clients log in with, and of their database. */
 export const appRoleName = 'app';
@@ -53,7 +57,7 @@ export const postgresNodeKind = (image: string): NodeKind => ({
  */
 export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const nodes = listNodesToDeploy(request, lab.resources);
+  const nodes = listNodesToDeploy(lab);
   const [nodeToStartFirst] = nodes;
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'postgres', postgresNodeKind(image)),
@@ -64,7 +68,7 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
       nodeToStartFirst,
     ),
   ];
-  if (!shouldSetUpServers(request)) return infrastructureSteps;
+  if (!shouldFormCluster(request)) return infrastructureSteps;
   // A step whose work is already done gets no commands, and is dropped.
   const { primary, nodesWithoutData, nodesWithStoppedServer } = readDeploymentState(lab, nodes);
   const isNewPrimary = nodesWithoutData.includes(primary);
@@ -94,8 +98,6 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   ];
 }
 
-/** Whether Quorate sets up the servers. With the setting `form` off, it only starts the nodes. */
-export const shouldSetUpServers = ({ settings }: LabRequest): boolean => settings['form'] !== false;
 const isSynchronous = ({ settings }: LabRequest): boolean => settings['synchronous'] === true;
 
 /** Returns these steps without the command steps that have no commands. */
@@ -117,18 +119,48 @@ export function createStandbysStep(
     'copy',
     `Copy the database to ${formatList(standbys)}`,
     standbys.map((node) => [
-      ...configureNode(lab, node, user),
-      ...(adoptsSettings ? installConfigFilesCommands(lab, primary, node) : writePasswordsCommands(node, user)),
-      baseBackupCommand(node, locateServer(lab, primary)),
-      ...(adoptsSettings
-        ? [
-            adaptCopiedSettingsCommand(
-              { ...locateServer(lab, node), dataFolder: postgresDataFolder },
-              locateServer(lab, primary),
-            ),
-          ]
-        : []),
-      startNewPostgresCommand(node),
+      ...guided(
+        {
+          ...joinOf(node, 'configure'),
+          title: `Configure ${node}`,
+          explanation: `Gives ${node} the primary's settings, so that it can take over, and the password for replication.`,
+          probe: shellProbe(node, `grep -q :replicator: ${replicatorPasswordFile} && ${acceptsStandbysLine}`),
+        },
+        [
+          ...configureNode(lab, node, user),
+          ...(adoptsSettings ? installConfigFilesCommands(lab, primary, node) : writePasswordsCommands(node, user)),
+        ],
+        0,
+      ),
+      ...guided(
+        {
+          ...joinOf(node, 'copy'),
+          title: `Copy the database to ${node}`,
+          explanation: `Copies the data directory of ${primary}, and notes in the copy that it is a standby of ${primary}.`,
+          probe: nodeCommand(node, 'test', '-e', `${postgresDataFolder}/standby.signal`),
+        },
+        [
+          baseBackupCommand(node, locateServer(lab, primary)),
+          ...(adoptsSettings
+            ? [
+                adaptCopiedSettingsCommand(
+                  { ...locateServer(lab, node), dataFolder: postgresDataFolder },
+                  locateServer(lab, primary),
+                ),
+              ]
+            : []),
+        ],
+        0,
+      ),
+      ...guided(
+        {
+          ...joinOf(node, 'start'),
+          title: `Start the standby on ${node}`,
+          explanation: `${node} replays the write-ahead log, and then streams every change from ${primary}.`,
+          probe: isRunningProbe(node),
+        },
+        [startNewPostgresCommand(node)],
+      ),
     ]),
     { timeout: 180_000 },
   );
@@ -139,17 +171,77 @@ const configureNode = ({ request }: LabContext, node: string, user: string): rea
   allowClientsCommand(node, user),
 ];
 
+/** Succeeds if the files of a node let standbys on other nodes connect. */
+const acceptsStandbysLine = `cd ${postgresConfigFolder} && grep -rqs '^ *listen_addresses' . ${postgresDataFolder}/postgresql.auto.conf && grep -E '^host\\w*\\s+replication' pg_hba.conf | grep -qvE '127\\.0\\.0\\.1|::1'`;
+
+const isRunningProbe = (node: string) => nodeCommand(node, 'pgrep', '-x', 'postgres');
+
 /** Returns the commands that set up a new primary: its settings, data directory, passwords, roles and database. */
-const setUpPrimary = (lab: LabContext, node: string): readonly NodeCommand[] => [
-  ...configureNode(lab, node, appRoleName),
-  initdbCommand(node),
-  startNewPostgresCommand(node),
-  generatePasswordCommand(node, passwordCaptureNames.replicator),
-  generatePasswordCommand(node, passwordCaptureNames.client),
-  ...writePasswordsCommands(node, appRoleName),
-  createRolesCommand(node, appRoleName),
-  createClientDatabaseCommand(node, appRoleName),
-];
+function setUpPrimary(lab: LabContext, node: string): readonly NodeCommand[] {
+  const isRunning =
+    lab.byHand?.view.databases.some((database) => findReplica(database, node)?.kind === 'active') === true;
+  const recalls = capturePasswordsCommands(node, appRoleName);
+  const generateCommands = recalls.flatMap((recall) =>
+    recall.capture === undefined
+      ? []
+      : [{ ...generatePasswordCommand(node, recall.capture.name), capture: { ...recall.capture, recall } }],
+  );
+  const query = (sql: string) => shellProbe(node, `psql -XAtc "${sql}" | grep -qx t`);
+  return [
+    ...guided(
+      {
+        ...bootstrapOf(node, 'configure'),
+        title: `Let standbys connect to ${node}`,
+        explanation: 'PostgreSQL only listens on localhost at first, and pg_hba.conf admits no standby.',
+        probe: shellProbe(node, acceptsStandbysLine),
+        isDone: onlyByProbe,
+      },
+      [
+        ...configureNode(lab, node, appRoleName),
+        ...(isRunning ? [nodeCommand(node, 'systemctl', 'restart', postgresUnit)] : []),
+      ],
+      0,
+    ),
+    ...guided(
+      {
+        ...bootstrapOf(node, 'initdb'),
+        title: 'Create the data directory',
+        explanation: 'Only the primary runs initdb. Each standby starts from a copy of its files.',
+        probe: nodeCommand(node, 'test', '-e', `${postgresDataFolder}/PG_VERSION`),
+      },
+      [initdbCommand(node)],
+    ),
+    ...guided(
+      {
+        ...bootstrapOf(node, 'start'),
+        title: `Start the primary on ${node}`,
+        explanation: 'A server without the file standby.signal accepts writes.',
+        probe: isRunningProbe(node),
+      },
+      [startNewPostgresCommand(node)],
+    ),
+    ...guided(
+      {
+        ...bootstrapOf(node, 'roles'),
+        title: 'Create the roles',
+        explanation: `Standbys log in as replicator, and clients as ${appRoleName}. Their passwords go into .pgpass files.`,
+        probe: query(`SELECT to_regrole('replicator') IS NOT NULL AND to_regrole('${appRoleName}') IS NOT NULL`),
+        isDone: onlyByProbe,
+      },
+      [...generateCommands, ...writePasswordsCommands(node, appRoleName), createRolesCommand(node, appRoleName)],
+    ),
+    ...guided(
+      {
+        ...bootstrapOf(node, 'database'),
+        title: `Create the database ${appRoleName}`,
+        explanation: 'Clients write to it, and so do drills.',
+        probe: query(`SELECT true FROM pg_database WHERE datname = '${appRoleName}'`),
+        isDone: onlyByProbe,
+      },
+      [createClientDatabaseCommand(node, appRoleName)],
+    ),
+  ];
+}
 
 /**
  * Returns the commands that create the roles and the database, which a primary can lack after an interrupted

@@ -11,7 +11,7 @@ import { createPostgresClientSpec } from './canary.ts';
 import { listPostgresTimers } from './timers.ts';
 import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
 import { clientPasswordFile, postgresNetworks } from './commands.ts';
-import { appRoleName, planPostgresDeployment, shouldSetUpServers } from './deploy.ts';
+import { appRoleName, planPostgresDeployment } from './deploy.ts';
 import { postgresActions } from './actions/index.ts';
 import { planStandbyAddition, planPostgresNodeRemoval } from './resize.ts';
 import { listDatabasesStartingAsPrimary } from './server-state.ts';
@@ -101,7 +101,6 @@ export const postgres = defineRecipe({
   listKnownPorts: () => [{ transport: 'TCP', port: 5432, name: 'PostgreSQL' }],
   networks: () => postgresNetworks,
   planDeploy: planPostgresDeployment,
-  formsCluster: shouldSetUpServers,
   listDatabasesStartingAsPrimary,
   planAddMember: planStandbyAddition,
   planRemoveMember: planPostgresNodeRemoval,

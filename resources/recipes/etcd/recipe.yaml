@@ -61,9 +61,11 @@ prepare:
 
 bootstrap:
   - title: Start a cluster of one member
+    explanation: etcd finds only itself in its initial cluster, and elects itself.
     run: |
       echo "initial-cluster: $node=http://$address:2380" >>/etc/etcd.yaml
       systemctl enable --now etcd
+    done: &started systemctl -q is-enabled etcd
 
 join:
   # etcd adds no member while a voter is away, or while it has a learner.
@@ -85,6 +87,7 @@ join:
       done <<<"$list"
   - title: Read the settings
     on: leader
+    readOnly: true
     save: secretSettings
     run: |
       # They can name more files, e.g. keys.
@@ -92,17 +95,30 @@ join:
         $(grep -oP '(-file: *|-key=)"?\K/[\w./-]+' /etc/etcd.yaml); do
         if [[ -f $path && -r $path ]]; then echo "$path"; fi
       done | sort -u | tar -czhP -T - | base64 -w0
-  # etcd refuses this until all members have been connected for 5 s.
-  - title: Add a learner
+  - title: Choose the address for peers
     on: peer
+    readOnly: true
+    save: peerUrl
     run: |
       url=$(etcdctl member list -w json | jq -r '.members[0].peerURLs[0]')
-      etcdctl member add "$node" --learner --peer-urls="${url%%:*}://$address:${url##*:}" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
-    save: cluster
+      echo "${url%%:*}://$address:${url##*:}"
+  # etcd refuses this until all members have been connected for 5 s.
+  - title: Add a learner
+    explanation: A learner gets the log but has no vote, so a mistake in its join cannot cost the quorum.
+    on: peer
+    run: etcdctl member add "$node" --learner --peer-urls="$peerUrl"
+    done: |
+      etcdctl member list -w json | jq -er --arg own "//$address:" --arg node "$node" '
+        select(any(.members[].peerURLs[]; contains($own)))
+        | "ETCD_INITIAL_CLUSTER=" + ([.members[] | "\(.name // $node)=\(.peerURLs[0])"] | join(",") | @json)'
+    save: added
     retry: [unhealthy cluster]
     timeout: 30
   - title: Start etcd
+    explanation: etcd starts with the settings of the leader, and with the list of members that it must find.
+    done: *started
     run: |
+      cluster=$(sed -n 's/^ETCD_INITIAL_CLUSTER=//p' <<<"$added")
       base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
       sed -i -E "s/^name:.*/name: $node/; /^(initial-cluster|initial-cluster-state|force-new-cluster):/d; s/\b$leaderAddress\b/$address/g" /etc/etcd.yaml
       [ ! -e /etc/default/etcdctl ] || sed -i "s/\b$leaderAddress\b/$address/g" /etc/default/etcdctl
@@ -110,7 +126,9 @@ join:
       systemctl enable --now etcd
   - &promote
     title: Promote the learner
+    explanation: The learner gets a vote. etcd allows this once it has caught up with the leader.
     on: peer
+    done: etcdctl member list | grep -F "//$address:" | grep 'false$'
     run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:" | cut -d, -f1)"
     retry: [in sync with leader]
 

@@ -138,17 +138,22 @@ prepare:
 founders: all
 bootstrap:
   - title: Start etcd
+    explanation: Each etcd knows all members from the start. They elect a leader once a majority runs.
+    done: &etcdStarted systemctl -q is-enabled etcd
     run: |
       list=
       for member in $members; do list+=",${member%=*}=http://${member#*=}:2380"; done
       echo "initial-cluster: ${list#,}" >>/etc/etcd.yaml
       systemctl enable --now etcd
-  - { title: Wait for etcd, run: etcdctl endpoint health, retry: true }
+  - { title: Wait for etcd, readOnly: true, run: etcdctl endpoint health, retry: true }
   - title: Make a password
+    explanation: Every node needs the same password for PostgreSQL's superuser and for replication.
     on: peer
     run: od -An -N12 -tx1 /dev/urandom | tr -d ' '
     save: password
   - title: Start Patroni
+    explanation: The node with a bootstrap section takes the leader lock in etcd and runs initdb. The others copy its data.
+    done: &patroniStarted systemctl -q is-enabled patroni
     run: |
       (umask 077; echo "*:*:*:postgres:$password" >/root/.pgpass)
       cat >>/etc/patroni/config.yml <<EOF
@@ -158,10 +163,12 @@ bootstrap:
       EOF
       systemctl enable --now patroni
   - title: Wait until Patroni has created the cluster
+    readOnly: true
     on: peer
     run: until curl -sfo /dev/null 127.0.0.1:8008/primary; do sleep 0.5; done
     timeout: 180
   - title: Wait for a synchronous standby, if commits need one
+    readOnly: true
     run: |
       [[ $synchronous == true && $addresses == *' '* ]] || exit 0
       until [[ $(curl -s 127.0.0.1:8008/cluster) == *'"sync_standby"'* ]]; do sleep 0.5; done
@@ -197,6 +204,7 @@ join:
         { echo "The replication login of /etc/patroni/config.yml does not work: ${said##*failed: }" >&2; exit 1; }
   - title: Read the settings
     on: leader
+    readOnly: true
     save: secretSettings
     run: |
       # They can name more files, e.g. keys.
@@ -204,28 +212,45 @@ join:
         /etc/patroni/config.yml /root/.pgpass $(grep -oP '/(etc|opt|usr/local)/[\w./-]+' /etc/patroni/config.yml); do
         if [[ -f $path && -r $path ]]; then echo "$path"; fi
       done | sort -u | tar -czhP -T - | base64 -w0
-  # etcd refuses this until all members have been connected for 5 s.
-  - title: Add a learner to etcd
+  - title: Choose the address for peers
     on: peer
+    readOnly: true
+    save: peerUrl
     run: |
       url=$(etcdctl member list -w json | jq -r '.members[0].peerURLs[0]')
-      etcdctl member add "$node" --learner --peer-urls="${url%%:*}://$address:${url##*:}" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
-    save: cluster
+      echo "${url%%:*}://$address:${url##*:}"
+  # etcd refuses this until all members have been connected for 5 s.
+  - title: Add a learner to etcd
+    explanation: A learner gets the log but has no vote, so a mistake in its join cannot cost the quorum.
+    on: peer
+    run: etcdctl member add "$node" --learner --peer-urls="$peerUrl"
+    done: |
+      etcdctl member list -w json | jq -er --arg own "//$address:" --arg node "$node" '
+        select(any(.members[].peerURLs[]; contains($own)))
+        | "ETCD_INITIAL_CLUSTER=" + ([.members[] | "\(.name // $node)=\(.peerURLs[0])"] | join(",") | @json)'
+    save: added
     retry: [unhealthy cluster]
     timeout: 30
   - title: Start etcd
+    explanation: etcd starts with the settings of the leader, and with the list of members that it must find.
+    done: *etcdStarted
     run: |
+      cluster=$(sed -n 's/^ETCD_INITIAL_CLUSTER=//p' <<<"$added")
       base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
       sed -i -E "s/^name:.*/name: $node/; /^(initial-cluster|initial-cluster-state|force-new-cluster):/d; s/\b$leaderAddress\b/$address/g" /etc/etcd.yaml
       [ ! -e /etc/default/etcdctl ] || sed -i "s/\b$leaderAddress\b/$address/g" /etc/default/etcdctl
       printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
       systemctl enable --now etcd
   - title: Promote the learner
+    explanation: The learner gets a vote. etcd allows this once it has caught up with the leader.
     on: peer
+    done: etcdctl member list | grep -F "//$address:" | grep 'false$'
     run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:" | cut -d, -f1)"
     retry: [in sync with leader]
   # Tags belong to one node, and only the founder may create the cluster.
   - title: Start Patroni
+    explanation: Patroni finds the leader in etcd, copies its data, and starts a standby.
+    done: *patroniStarted
     run: |
       config=$(awk '/^[a-z]/ { skips = /^(name|tags|bootstrap):/ } !skips' /etc/patroni/config.yml | sed -E "/\b(listen|connect_address):/s/\b$leaderAddress\b/$address/g")
       printf '%s\n' "name: $node" 'tags: { nofailover: false }' "$config" >/etc/patroni/config.yml
@@ -235,6 +260,7 @@ join:
       systemctl enable --now patroni
   # Only a list that names a member gets the new one, so that a proxy or another etcd stays in use.
   - title: Add the address of its etcd
+    explanation: Patroni then also finds etcd when the members that it knew are down.
     on: all
     run: |
       names=$(sed -E 's/=\S+//g; s/ /|/g' <<<"$members")
@@ -242,6 +268,7 @@ join:
         sed -i -E "/^etcd3:/,/^[a-z]/{ /\b($node|$address):/!s/hosts: *\"?([^\" ]*,)?(${form#* }):$etcdPort[^\" }]*/&,${form% *}:$etcdPort/ }" /etc/patroni/config.yml
       done
   - title: Turn strict mode on again, if a recovery has turned it off
+    done: '[ ! -e /etc/patroni/was-synchronous_mode_strict ]'
     on: leader
     timeout: 600
     run: |

@@ -111,22 +111,30 @@ prepare:
 founders: all
 bootstrap:
   - title: Check the quorum
+    readOnly: true
     on: peer
     run: |
       count=$(wc -w <<<"$addresses")
       [ "$quorum" -le "$count" ] || { echo "The quorum of $quorum is more than the number of nodes. Add nodes, or set quorum=$count." >&2; exit 1; }
-  - title: Start the primary and its replicas
+  - title: Start Valkey
+    explanation: A server without replicaof is the primary. The others copy its data, and then follow it.
+    done: &valkeyStarted systemctl -q is-enabled valkey
     run: |
       [ "$node" = "$leader" ] || echo "replicaof $leaderAddress $valkeyPort" >>/etc/valkey/valkey.conf
       systemctl enable --now valkey
   # Sentinels ask the primary for its replicas when they start, and then only every 10 s.
   - &replicate
     title: Wait for the replication
+    readOnly: true
     run: valkey-cli -p $valkeyPort INFO replication | grep -E 'role:master|master_link_status:up'
     retry: true
-  - &sentinel
-    title: Start Sentinel
-    run: systemctl enable --now sentinel
+  # A user who types the steps can make any node the primary.
+  - title: Start Sentinel
+    explanation: &watches Sentinel asks the primary for its replicas, and finds the other Sentinels through it.
+    done: &sentinelStarted systemctl -q is-enabled sentinel
+    run: |
+      sed -i -E "s/^(sentinel monitor lab) \S+/\1 $leaderAddress/" /etc/valkey/sentinel.conf
+      systemctl enable --now sentinel
 
 join:
   - title: Check that a replica can log in
@@ -151,9 +159,10 @@ join:
       done
       echo "No other server has a primaryuser and primaryauth with which a replica could copy $leader: ${said//$'\n'/ }" >&2
       exit 1
-  - { title: Find the login for replicas, on: leader, run: *login, save: loginFrom }
+  - { title: Find the login for replicas, on: leader, readOnly: true, run: *login, save: loginFrom }
   - title: Read the settings
     on: leader
+    readOnly: true
     save: secretSettings
     run: |
       # They can name more files, e.g. with ACLs.
@@ -162,9 +171,11 @@ join:
       done | sort -u | tar -czhP -T - | base64 -w0
   - title: Read the settings of Sentinel
     on: peer
+    readOnly: true
     save: secretSentinel
     run: grep -vE '^sentinel (myid|announce-ip|known-\S+|\S+-epoch) ' /etc/valkey/sentinel.conf | base64 -w0
   - title: Adopt the settings
+    explanation: The new node gets the files of the primary and of a Sentinel, with its own address.
     run: |
       base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
       sed -i -E "/^(replicaof|slaveof|replica-priority|slave-priority) /d; /^(bind|replica-announce-ip)/{ s/\b$leaderAddress\b/$address/; s/\b$leader\b/$node/ }" /etc/valkey/valkey.conf
@@ -173,11 +184,14 @@ join:
       theirs=$(base64 -d <<<"$secretSentinel" | sed -E "s/^(sentinel monitor lab) \S+/\1 $primary/; /^bind /s/\b(${addresses// /|})\b/$address/")
       [[ $theirs != *'sentinel monitor lab '* ]] || printf '%s\n' "$theirs" "sentinel announce-ip $own" >/etc/valkey/sentinel.conf
   - title: Start a replica
+    explanation: The server copies the data of the primary, and then follows it.
+    done: *valkeyStarted
     run: |
       printf '\n%s\n' "replicaof $leaderAddress $valkeyPort" >>/etc/valkey/valkey.conf
       systemctl enable --now valkey
   # CONFIG SET and ACL SETUSER change no file.
   - title: Adopt the settings that are only in memory
+    explanation: CONFIG SET and ACL SETUSER change no file, so the copied files lack what they have set.
     retry: [Could not connect, LOADING]
     run: |
       shopt -s inherit_errexit
@@ -198,8 +212,9 @@ join:
       # A setting that needs a restart stays as it is in the primary's file.
       ! grep -vE "^(OK|1|)$|can't set (immutable|protected) config" <<<"$said"
   - *replicate
-  - *sentinel
+  - { title: Start Sentinel, explanation: *watches, done: *sentinelStarted, run: systemctl enable --now sentinel }
   - title: Raise what a recovery has lowered
+    done: '! compgen -G "/etc/valkey/*-lowered"'
     on: all
     retry: true
     run: |

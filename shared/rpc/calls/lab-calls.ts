@@ -68,6 +68,8 @@ export const labCalls = {
     lab: v.string(),
     /** The number of the follow-up to start with, from 1. Default: the first that has not run. */
     from: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
+    /** Whether to run the remaining steps of a cluster that the user forms by hand. */
+    form: v.optional(v.boolean()),
   }),
   /** Destroys a lab. Also removes its snapshots, unless `keepSnapshots` is set. */
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
@@ -93,9 +95,9 @@ export const labCalls = {
     /** Whether a client node can be named, also as part of its zone. */
     acceptsClients: v.optional(v.boolean()),
   }),
-  'member.add': v.strictObject({ lab: v.string(), zone: v.optional(v.string()) }),
+  'member.add': v.strictObject({ lab: v.string(), zone: v.optional(v.string()), stepByStep: v.optional(v.boolean()) }),
   'member.remove': memberRemovalInput,
-  'member.replace': memberRemovalInput,
+  'member.replace': v.strictObject({ ...memberRemovalInput.entries, stepByStep: v.optional(v.boolean()) }),
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
   'lab.action': actionInput,
   /**

@@ -18,6 +18,7 @@ import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { recipeText, formatProblemLines } from '../recipe-text.ts';
 import { fakeStatusShell } from './status-shell.ts';
+import { shouldFormCluster } from '../../../electron/core/recipes/by-hand.ts';
 
 /** The scripted outcome of a status script: an object that it prints as JSON, a raw command result, or a hang. */
 export type StatusScriptOutcome =
@@ -153,7 +154,7 @@ export class StatusLab {
       request: this.request,
       recipeTitle: this.file.title,
       networkTitles: new Map(),
-      formsCluster: this.recipe.formsCluster?.(this.request) ?? true,
+      formsCluster: shouldFormCluster(this.request),
       runId: null,
       observations,
       links: buildKnownLinks(found),

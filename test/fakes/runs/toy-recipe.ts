@@ -103,7 +103,7 @@ export const toyRecipe = defineRecipe({
   upgrade: { image: 'ovn-next' },
   networks: () => nodeKind.networks,
   planDeploy: ({ request, subnets, resources }) => {
-    const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
+    const places = listNodesToDeploy({ request, resources }).map((node) => getNodeAddresses(node, subnets));
     return [
       ...imageAndNetworkSteps(request, subnets, 'ovn', nodeKind),
       nodesStep(request, places, nodeKind),

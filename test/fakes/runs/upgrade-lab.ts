@@ -71,7 +71,7 @@ const recipe = defineRecipe({
   upgrade: { image: 'toy-next' },
   networks: () => nodeKindWithVolume('').networks,
   planDeploy: ({ request, subnets, image, resources }) => {
-    const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
+    const places = listNodesToDeploy({ request, resources }).map((node) => getNodeAddresses(node, subnets));
     return [
       ...imageAndNetworkSteps(request, subnets, 'toy', nodeKindWithVolume(image)),
       nodesStep(request, places, nodeKindWithVolume(image)),

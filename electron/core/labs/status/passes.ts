@@ -16,6 +16,7 @@ import { adding, type Pass, type PassContext } from './pass.ts';
 import { withClientViews } from './present/client-views.ts';
 import { withUncheckedClients } from './present/unchecked-clients.ts';
 import { withUnconfirmedWarnings } from './present/unconfirmed.ts';
+import { withForming } from './present/forming.ts';
 
 /** What is wrong? Each pass adds the warnings of one source, and changes none. */
 const collect: readonly Pass[] = [
@@ -43,6 +44,7 @@ const present: readonly Pass[] = [
   (view, { listExcuses }) => listExcuses(view).reduce(applyExcuse, view),
   (view, { observers, resources }) =>
     observers?.evidence?.annotateView(view, resources.listing.nodes, observers.settled) ?? view,
+  withForming,
   withUncheckedClients,
   withUnconfirmedWarnings,
   withRootCauses,

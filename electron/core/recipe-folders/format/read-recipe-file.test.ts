@@ -120,7 +120,7 @@ describe('names one mistake, with its place and remedy', () => {
     ['join: [*a]', '1:8 No value above this line has the anchor `&a`.'],
     ['join: &a [*a]', '1:11 No value above this line has the anchor `&a`.'],
     [`x-0: &a0 text\n${bomb}`, 'With its aliases written out, the file has more than 256 KiB.'],
-    [`# ${'é'.repeat(25_000)}`, '1:1 The file has 49 KiB, but at most 48 are allowed.'],
+    [`# ${'é'.repeat(29_000)}`, '1:1 The file has 57 KiB, but at most 56 are allowed.'],
 
     ['settings: { PATH: { type: text, default: a } }', '1:13 "PATH" is not a valid name of a variable.'],
     ['settings: { node: { type: text, default: a } }', '1:13 Quorate sets the variable "node" itself.'],

@@ -9,7 +9,7 @@ import type { ExpectedVerdict, HealthyVariant, Trouble } from '../../recipes/tro
 export const recipeFileNames = ['recipe.yaml', 'recipe.yml'] as const;
 
 /** The maximum size of a `recipe.yaml`. It is limited because a lab stores the file in a label. */
-export const maxRecipeFileBytes = 48 * 1024;
+export const maxRecipeFileBytes = 56 * 1024;
 
 /**
  * A script that runs with `bash -eu -o pipefail -c` in a node. Values reach it only through the environment variables
@@ -199,6 +199,14 @@ export interface FileStep {
   readonly check: boolean;
   readonly title: string;
   readonly run: BashScript;
+  /**
+   * One sentence on what a step of `bootstrap` or `join` does. The recipe of an older lab lacks this and the next two.
+   */
+  readonly explanation?: string;
+  /** Succeeds if the step's result exists, and then prints what the step saves. */
+  readonly done?: BashScript | null;
+  /** Whether the step only reads or waits, so that it is no step of the product's guide. */
+  readonly readOnly?: boolean;
   /**
    * Where the step runs:
    * - `node`: the node that the operation is about. In an action on the whole lab, that is one working member.

@@ -118,9 +118,10 @@ function scriptIfPresent(
 }
 
 function listStepScripts(path: YamlPath, titlePrefix: string, steps: readonly FileStep[]): readonly RecipeScript[] {
-  return steps.flatMap(({ title, run, user }, index) =>
-    scriptIfPresent([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
-  );
+  return steps.flatMap(({ title, run, done = null, user }, index) => [
+    ...scriptIfPresent([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
+    ...scriptIfPresent([...path, index, 'done'], `${titlePrefix}: ${title}: done`, done, { kind: 'step', user }),
+  ]);
 }
 
 function listApplicationScripts({ application }: RecipeFile): readonly RecipeScript[] {

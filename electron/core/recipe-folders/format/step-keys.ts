@@ -1,7 +1,7 @@
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
 import { listShape, scalarOrCollectionShape, type YamlShape } from '../../../lib/files/shape/shape.ts';
 import { integerShape, scriptShape, booleanShape } from '../../../lib/files/shape/values.ts';
-import { textListShape, titleShape, userKey, roleNameShape } from './common-keys.ts';
+import { textListShape, titleShape, userKey, roleNameShape, sentenceShape } from './common-keys.ts';
 import type { FileStep } from './recipe-file.ts';
 import { variableNameShape } from './settings.ts';
 
@@ -30,6 +30,21 @@ const stepShape: YamlShape<FileStep> = section(
       booleanShape,
       false,
       'For the first steps of `join`, `recoverQuorum` and `upgrade`: the step changes nothing, and runs before any node is created, changed or removed. If it fails, the operation is refused, with the last line of its output as the reason. A deploy skips it.',
+    ),
+    explanation: optional(
+      sentenceShape,
+      '',
+      'For `bootstrap` and `join`: one sentence on what the step does, for users who form the cluster step by step.',
+    ),
+    done: optional(
+      scriptShape,
+      null,
+      "For `bootstrap` and `join`: a script that changes nothing, and succeeds if the step's result exists, so that the step also ticks if a user types other commands. If the step has `save`, it prints that value. Without it, a step ticks once it has run, or the node is a member.",
+    ),
+    readOnly: optional(
+      booleanShape,
+      false,
+      'For `bootstrap` and `join`: the step only reads or waits. A deploy lists it under "Show all commands". Users who form the cluster step by step do not type it: Quorate runs it if a later step needs its output.',
     ),
     timeout: optional(integerShape(1, 3600, 's'), 60, 'The step fails after this time.'),
   },

@@ -12,7 +12,6 @@ import type { Observations, ObserveContext, Observer } from '../../observers/obs
 import { toObserved } from '../../observers/poll-nodes.ts';
 import { getMainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { listRecipeLogs } from '../logs.ts';
-import { shouldFormCluster } from '../plans/nodes.ts';
 import { folderLabNetwork } from '../run-script.ts';
 import { queryStatus, type StatusFailure } from './query-status.ts';
 import { buildFolderDatabaseView, type NodeStatusResult } from './database-view.ts';
@@ -28,6 +27,7 @@ import { listDiagnosisWarnings } from './reported-warnings.ts';
 import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 import { UnobservableServerFinder } from './unobservable.ts';
+import { shouldFormCluster } from '../../recipes/by-hand.ts';
 
 /**
  * After a change of roles, all nodes are polled again in a *round* before a view is published. Otherwise one node's new

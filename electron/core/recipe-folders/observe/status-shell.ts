@@ -3,8 +3,8 @@ import { LabError } from '../../../../shared/errors.ts';
 import { sigkillExitCode, type AttachedProcess, type NodeAccess } from '../../../engines/node-access.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
-import { memberMarkerFile } from '../plans/nodes.ts';
 import { maxStatusChars } from './status-line.ts';
+import { memberMarkerFile } from '../../recipes/by-hand.ts';
 
 /** The time between SIGTERM and SIGKILL for a script that has timed out. */
 const killGraceSeconds = 2;

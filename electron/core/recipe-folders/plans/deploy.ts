@@ -6,19 +6,14 @@ import { commandsStep } from '../../recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, getNodeAddresses, listNodesToDeploy } from '../../recipes/lab-objects.ts';
 import type { LabContext } from '../../recipes/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
-import type { RecipeFile } from '../format/recipe-file.ts';
+import type { RecipeFile, FileStep } from '../format/recipe-file.ts';
 import { FileStepPlanner } from './file-steps.ts';
 import { getStepMembers, withMember, type StepMembers } from './members.ts';
-import {
-  shouldFormCluster,
-  installScriptsStep,
-  markMemberCommand,
-  buildFolderNodeKind,
-  unmarkMemberCommand,
-} from './nodes.ts';
+import { installScriptsStep, markMemberCommand, buildFolderNodeKind, unmarkMemberCommand } from './nodes.ts';
 import { refuseWhileNodeUnfinished } from './refusals.ts';
 import { planDiscardPartialMembers, getLeaveSettings } from './remove.ts';
 import { waitForMembersStep } from './waits.ts';
+import { shouldFormCluster } from '../../recipes/by-hand.ts';
 
 /**
  * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy.
@@ -34,8 +29,8 @@ import { waitForMembersStep } from './waits.ts';
  * @throws LabError 'input/invalid' if the plan could lose data, or cannot make a node a member
  */
 export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: string): readonly Step[] {
-  const { request, subnets, resources, view } = lab;
-  const nodes = listNodesToDeploy(request, resources);
+  const { request, subnets, view } = lab;
+  const nodes = listNodesToDeploy(lab);
   // A node that does not report whether it has the marker counts as finished, so that it is never erased.
   const unfinishedNodes = nodes.filter(
     (node) => !wasStarted(lab, node) || view?.nodes.some((one) => one.name === node && one.unfinished),
@@ -107,7 +102,7 @@ function planJoinOfUnfinishedNodes(
 export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readonly node: string }): readonly Step[] {
   const { node, resources, view } = lab;
   const planner = new NodeSetupPlanner(file, lab);
-  if (!shouldFormCluster(lab.request)) {
+  if (!shouldFormCluster(lab.request) && lab.byHand === undefined) {
     const allNodes = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
     return [planner.planStart([node]), ...planner.planPrepare([node], getFoundingMembers(allNodes))];
   }
@@ -198,10 +193,16 @@ class NodeSetupPlanner {
    */
   planBootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
+    const getResult = ({ title }: FileStep) => (nodes.length === 1 ? `Bootstrap ${nodes[0]}` : title);
     return [
-      ...this.#stepPlanner
-        .fork()
-        .plan({ idPrefix: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), runOncePhase: 'bootstrap' }),
+      ...this.#stepPlanner.fork().plan({
+        idPrefix: 'bootstrap',
+        steps,
+        nodes,
+        members: getFoundingMembers(nodes),
+        runOncePhase: 'bootstrap',
+        getResult,
+      }),
       markStep('mark', nodes),
       waitForMembersStep('formed', nodes, { viewBefore: null, clusterSize: nodes.length }),
     ];
@@ -222,6 +223,7 @@ class NodeSetupPlanner {
         nodes: [node],
         members,
         titleSuffix: node,
+        getResult: () => `Add ${node}`,
       });
       return [
         ...(leavesOnUndo ? this.#withLeaveOnUndo(steps, node, members) : steps),

@@ -10,6 +10,7 @@ import { getFolderNodeAddress, mentionsVariable } from '../run-script.ts';
 import { buildStepVariables, type StepMembers } from './members.ts';
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 import { buildPortVariables } from '../port-variables.ts';
+import { withFolderGuide } from './guide.ts';
 
 /**
  * One list of steps from a `recipe.yaml` (such as `join`, or those of an action), and the nodes for which it is to be
@@ -42,6 +43,8 @@ export interface StepListRequest {
    * while the plan runs; see {@link leaderCaptureNames}.
    */
   readonly isLeaderCapturedAtRunTime?: boolean;
+  /** Set for `bootstrap` and `join`, whose steps are the product's guide. Returns the result that a step is part of. */
+  readonly getResult?: (step: FileStep) => string;
 }
 
 /**
@@ -60,7 +63,7 @@ export class FileStepPlanner {
 
   constructor(
     private readonly file: RecipeFile,
-    private readonly lab: Pick<LabContext, 'request' | 'subnets' | 'view'>,
+    private readonly lab: Pick<LabContext, 'request' | 'subnets' | 'view' | 'byHand'>,
   ) {}
 
   /**
@@ -128,13 +131,21 @@ export class FileStepPlanner {
     // A target remembers a step by its phase and number, e.g. `prepare-2`. That name does not say for which node the
     // step ran, so a target only remembers the `prepare` steps that are about itself.
     const runsOnce = request.runOncePhase === 'bootstrap' || (request.runOncePhase === 'prepare' && target === node);
-    const onceName = runsOnce ? `${request.runOncePhase}-${stepNumber}` : null;
+    const isGuided = request.getResult !== undefined && step.readOnly !== true && !step.check;
+    // A join is not resumed, so its steps are only noted for a user who types them. A reset node has another id.
+    const subjectId = this.lab.byHand?.view.nodes
+      .find(({ name }) => name === node)
+      ?.id.replace(/\W/g, '')
+      .slice(0, 12);
+    const joinOnceName = isGuided && subjectId !== undefined ? `join-${node}-${subjectId}-${stepNumber}` : null;
+    const isSeenOtherwise = this.lab.byHand !== undefined && (!isGuided || (step.done ?? null) !== null);
+    const onceName = isSeenOtherwise ? null : runsOnce ? `${request.runOncePhase}-${stepNumber}` : joinOnceName;
     const isTargetPlaceholder = step.on === 'leader' && request.isLeaderCapturedAtRunTime === true;
-    return {
+    const command: NodeCommand = {
       node: target,
       // While the plan runs, `nodeFrom` replaces the placeholder by the captured leader.
       ...(isTargetPlaceholder ? { nodeFrom: leaderCaptureNames.leader } : {}),
-      environment: this.#buildEnvironment(step, request, node, target),
+      environment: this.#buildEnvironment(step.run, request, node, target),
       words: this.#buildArgv(step, onceName),
       stdin: [step.run],
       // The output to save is not known yet, so only its name can show whether it is secret. With `hasUnknownFormat`,
@@ -143,6 +154,29 @@ export class FileStepPlanner {
         ? {}
         : { capture: { name: captureName, secret: isSecret(step.save, ''), hasUnknownFormat: true } }),
     };
+    if (!isGuided) return command;
+    const getId = (number: number, on: string) => `${request.idPrefix}:${number}:${on}`;
+    const { settings, name: lab } = this.lab.request;
+    const inherited = {
+      ...Object.fromEntries(this.file.settings.map(({ key, default: value }) => [key, String(settings[key] ?? value)])),
+      lab,
+      node,
+      address: getFolderNodeAddress(node, this.lab.subnets),
+    };
+    return withFolderGuide(this.file, command, {
+      id: getId(stepNumber, target),
+      result: request.getResult(step),
+      subject: node,
+      step,
+      list: request.steps.flatMap((one, index) =>
+        one.readOnly === true
+          ? []
+          : [{ step: one, id: getId(index + 1, listTargetNodes(one, node, request)[0] ?? node) }],
+      ),
+      onceName,
+      inherited,
+      doneEnvironment: this.#buildEnvironment(step.done ?? '', request, node, target),
+    });
   }
 
   /**
@@ -152,7 +186,7 @@ export class FileStepPlanner {
    * @param target the node in which the script runs
    */
   #buildEnvironment(
-    { run: script }: FileStep,
+    script: string,
     request: StepListRequest,
     node: string,
     target: string,

@@ -1,4 +1,3 @@
-import type { LabRequest, Parameter } from '../../../../shared/model/request.ts';
 import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { NodeKind } from '../../recipes/lab-objects.ts';
 import type { LabContext } from '../../recipes/lab.ts';
@@ -6,18 +5,7 @@ import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import type { RecipeFile, BashScript } from '../format/recipe-file.ts';
 import { readListenersProgram } from '../listeners-program.ts';
 import { folderLabNetwork } from '../run-script.ts';
-
-/** The setting `form`, which Quorate adds to every recipe folder. */
-export const formParameter: Parameter = {
-  key: 'form',
-  title: 'Form the cluster',
-  help: 'Otherwise the nodes are only started and prepared, and you form the cluster yourself.',
-  type: 'boolean',
-  default: true,
-};
-
-/** Whether a deploy request asks for the nodes to be formed into a cluster. */
-export const shouldFormCluster = ({ settings }: LabRequest): boolean => settings[formParameter.key] !== false;
+import { memberMarkerFile } from '../../recipes/by-hand.ts';
 
 /**
  * Returns the environment variables from which the image `node` builds the greeting and the completion of its shells.
@@ -88,9 +76,6 @@ export function installScriptsStep({ services, databases }: RecipeFile, nodes: r
   });
   return commandsStep('install', 'Install the services and status scripts', chains, { runsAsEachNodeStarts: true });
 }
-
-/** The marker file of a node that has run all its setup steps. `quorate finish` never erases such a node. */
-export const memberMarkerFile = '/var/lib/quorate/member';
 
 /** The command that creates a node's marker file. */
 export const markMemberCommand = (node: string): NodeCommand => nodeCommand(node, 'touch', memberMarkerFile);

@@ -11,11 +11,11 @@ import { requireView } from '../../recipes/lab-objects.ts';
 import type { ActionRequest, LabContext } from '../../recipes/lab.ts';
 import type { FileAction, RecipeFile } from '../format/recipe-file.ts';
 import { listFollowersNewestFirst, getStepMembers } from './members.ts';
-import { shouldFormCluster } from './nodes.ts';
 import { requireConsentForLosses } from '../../recipes/guard/accept.ts';
 import { getActionConsent } from '../../recipes/losses.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { RemovalRequest } from '../../recipes/lab.ts';
+import { shouldFormCluster } from '../../recipes/by-hand.ts';
 
 /** A lab together with the node that is to be removed from it. */
 export type MemberRemoval = LabContext & RemovalRequest;

@@ -15,9 +15,10 @@ import { FileStepPlanner, leaderCaptureNames } from './file-steps.ts';
 import { refuseUnsafeRemoval, isOnlyPrimary, type MemberRemoval } from './refusals.ts';
 import { buildRemovalGuard } from './guards.ts';
 import { findMainLeader, getStepMembers, withMember, withoutMember } from './members.ts';
-import { shouldFormCluster, markMemberCommand, unmarkMemberCommand } from './nodes.ts';
+import { markMemberCommand, unmarkMemberCommand } from './nodes.ts';
 import { listAwaitedMembers, clusterFormTimeoutMs, describeUnformedDatabase } from './waits.ts';
 import { needsForcedRemoval } from '../../recipes/removal.ts';
+import { shouldFormCluster } from '../../recipes/by-hand.ts';
 
 /**
  * Plans the removal of a node from a lab of a recipe folder: the guard, the recipe's `leave` steps (by which the node

@@ -7,7 +7,7 @@ import type { NodeCommand } from '../../steps/step.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import { parseStatusLine } from '../observe/status-line.ts';
 import { buildScriptArgv } from '../run-script.ts';
-import { memberMarkerFile } from './nodes.ts';
+import { memberMarkerFile } from '../../recipes/by-hand.ts';
 
 /**
  * Creates the reader of what a server of a recipe folder has stored about its cluster, from the key `stored` of its

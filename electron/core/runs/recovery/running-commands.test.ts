@@ -53,7 +53,7 @@ const recipe = defineRecipe({
   networks: () => kind.networks,
   planDeploy: ({ request, subnets, image, resources }) => {
     log.push('plan');
-    const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
+    const places = listNodesToDeploy({ request, resources }).map((node) => getNodeAddresses(node, subnets));
     return [...imageAndNetworkSteps(request, subnets, 'toy', kind), nodesStep(request, places, { ...kind, image })];
   },
   planAddMember: plan,

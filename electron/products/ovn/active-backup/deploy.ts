@@ -23,12 +23,16 @@ import {
   type OvnDatabase,
   type ActiveBackupNode,
   type ReplicationSources,
+  ovnCentralOptionsFile,
+  northdPidFile,
 } from './commands.ts';
 import { createOptionsFileCommand, saveRoleOptionsCommand } from './saved-options.ts';
 import { activeBackupHealthStep } from './health-step.ts';
 import { listActiveNodes, findOvnDatabaseView, getActiveBackupNodes } from './server-state.ts';
 import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-commands.ts';
 import { ovnServices } from '../services.ts';
+import { bootstrapOf, guided, joinOf, onlyByProbe } from '../../../core/steps/guide.ts';
+import { shellProbe, shouldFormCluster } from '../../../core/recipes/by-hand.ts';
 
 /** Declares the container of an active-backup node. */
 export const activeBackupNodeKind = (image: string): NodeKind => ({
@@ -50,7 +54,12 @@ export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode
  */
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const labNodes = getActiveBackupNodes(listNodesToDeploy(request, lab.resources), subnets, lab.view);
+  const labNodes = getActiveBackupNodes(listNodesToDeploy(lab), subnets, lab.view);
+  const buildInfrastructureSteps = (nodeToStartFirst?: string) => [
+    ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', activeBackupNodeKind(image)),
+    nodesStep(request, labNodes, activeBackupNodeKind(image), nodeToStartFirst),
+  ];
+  if (!shouldFormCluster(request)) return buildInfrastructureSteps();
   const activeNodes = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, activeNodes.nb);
@@ -67,8 +76,7 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
       ? []
       : [[startNorthdCommand(activeNodes.nb.node, activeNodes.nb, activeNodes.sb)]];
   return [
-    ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', activeBackupNodeKind(image)),
-    nodesStep(request, labNodes, activeBackupNodeKind(image), /* nodeToStartFirst */ activeNodes.nb.node),
+    ...buildInfrastructureSteps(activeNodes.nb.node),
     commandsStep(
       'form',
       `Start the servers with ${activeNodes.nb.node} as the active one`,
@@ -105,15 +113,52 @@ export function buildServerStartChain(
   ];
   const isNewLab = nodes.length === 0;
   const units = [...serverUnits, ...(hostsNorthd ? [ovnServices.northd.unit] : [])];
+  const ownOf = hostsNorthd ? bootstrapOf : joinOf;
+  const optionsGuide = {
+    ...ownOf(node, 'options'),
+    title: hostsNorthd ? `Make ${node} the active server` : `Make ${node} a backup`,
+    explanation: hostsNorthd
+      ? 'A server without a source is active. These options let it listen for clients and backups.'
+      : `These options name ${activeNodes.nb.node} as the source from which both servers replicate.`,
+    probe: nodeCommand(
+      node,
+      'grep',
+      '-q',
+      hostsNorthd ? '^[^#]*create-insecure-remote' : '^[^#]*sync-from-addr',
+      ovnCentralOptionsFile,
+    ),
+  };
+  const startGuide = {
+    ...ownOf(node, 'servers'),
+    title: `Start the servers of ${node}`,
+    explanation: hostsNorthd
+      ? 'ovn-ctl creates both databases, and serves them.'
+      : 'Each backup copies all rows, then follows every change. It accepts no writes.',
+    probe: shellProbe(
+      node,
+      activeBackupDatabases.map(({ id }) => `pgrep -F /var/run/ovn/ovn${id}_db.pid`).join(' && '),
+    ),
+  };
+  const northdGuide = {
+    ...ownOf(node, 'northd'),
+    title: 'Start ovn-northd',
+    explanation: 'It translates the Northbound into the Southbound, so it runs beside the active servers.',
+    probe: nodeCommand(node, 'pgrep', '-F', northdPidFile),
+    isDone: onlyByProbe,
+  };
   return [
-    isNewLab ? createOptionsFileCommand(node, roleOptions) : saveRoleOptionsCommand(node, roleOptions, labNode.ports),
-    ...(hasOlderImage(nodes, node) ? [] : [nodeCommand(node, 'systemctl', 'enable', ...units)]),
-    // A backup waits for its source, because after connecting too early it would take a second to retry. If both
-    // servers are backups, only the last one's source is awaited.
-    ...awaitSourceCommands.slice(-1),
-    // `enable --now` would run ovn-ctl once for each unit, which takes half as long again.
-    startWithSavedOptionsCommand(node),
-    ...(hostsNorthd ? [startNorthdCommand(node, activeNodes.nb, activeNodes.sb)] : []),
+    ...guided(optionsGuide, [
+      isNewLab ? createOptionsFileCommand(node, roleOptions) : saveRoleOptionsCommand(node, roleOptions, labNode.ports),
+    ]),
+    ...guided(startGuide, [
+      ...(hasOlderImage(nodes, node) ? [] : [nodeCommand(node, 'systemctl', 'enable', ...units)]),
+      // A backup waits for its source, because after connecting too early it would take a second to retry. If both
+      // servers are backups, only the last one's source is awaited.
+      ...awaitSourceCommands.slice(-1),
+      // `enable --now` would run ovn-ctl once for each unit, which takes half as long again.
+      startWithSavedOptionsCommand(node),
+    ]),
+    ...(hostsNorthd ? guided(northdGuide, [startNorthdCommand(node, activeNodes.nb, activeNodes.sb)]) : []),
   ];
 }
 

@@ -24,6 +24,7 @@ import { ovnFiles } from '../files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { activeBackupSolutions } from '../solutions/active-backup.ts';
 import { describeOvnAccess } from '../client-access.ts';
+import { formParameter } from '../../../core/recipes/by-hand.ts';
 
 const northbound = {
   id: 'nb',
@@ -57,6 +58,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
       type: 'boolean',
       default: true,
     },
+    formParameter,
   ],
   console: [
     'ovn-nbctl show',

@@ -27,6 +27,8 @@ import {
 import { explainMicroovnError } from './explain.ts';
 import { microovnHealthStep } from './health.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
+import { bootstrapOf, guided, joinOf } from '../../../core/steps/guide.ts';
+import { buildTokenQuery, readMicroovnToken } from './token.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
@@ -52,7 +54,7 @@ export function readMicroovnSettings({ settings }: LabRequest): {
 export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { form, demo } = readMicroovnSettings(request);
-  const labNodes = listNodesToDeploy(request, lab.resources).map((node) => getNodeAddresses(node, subnets));
+  const labNodes = listNodesToDeploy(lab).map((node) => getNodeAddresses(node, subnets));
   const nodeKind = microovnNodeKind(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'microovn', nodeKind),
@@ -138,7 +140,12 @@ export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'nod
  * daemon.
  */
 function bootstrapStep(node: string): Step {
-  const chain = [waitReadyCommand(node), nodeCommand(node, 'microovn', 'cluster', 'bootstrap')];
+  const guide = {
+    ...bootstrapOf(node, 'bootstrap'),
+    title: `Bootstrap ${node}`,
+    explanation: `${node} creates the cluster, its certificates and OVN's two databases, and becomes the first member.`,
+  };
+  const chain = [waitReadyCommand(node), ...guided(guide, [nodeCommand(node, 'microovn', 'cluster', 'bootstrap')])];
   return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], {
     timeout: 180_000,
     runsWithPrevious: true,
@@ -154,10 +161,16 @@ const waitReadyCommand = (node: string): NodeCommand => nodeCommand(node, 'micro
  * @param mayHaveOldToken whether an earlier token for this name may still exist
  */
 export function microovnTokenStep(existingMember: string, node: string, mayHaveOldToken: boolean): CommandsStep {
-  const chain = [
-    ...(mayHaveOldToken ? [buildRevokeTokenCommand(existingMember, node)] : []),
-    buildAddMemberCommand(existingMember, node),
-  ];
+  const revoke = buildRevokeTokenCommand(existingMember, node);
+  const guide = {
+    ...joinOf(node, 'add'),
+    title: `Create a token for ${node}`,
+    explanation: `${existingMember} prints a token that only ${node} can use, and only once.`,
+    probe: buildTokenQuery(existingMember, node),
+    readToken: readMicroovnToken,
+    cleanUp: [revoke],
+  };
+  const chain = [...(mayHaveOldToken ? [revoke] : []), ...guided(guide, [buildAddMemberCommand(existingMember, node)])];
   return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], {
     timeout: 120_000,
     explainFailure: explainMicroovnError,
@@ -165,7 +178,12 @@ export function microovnTokenStep(existingMember: string, node: string, mayHaveO
 }
 
 export function microovnJoinStep(node: string, undo?: readonly NodeCommand[]): CommandsStep {
-  return commandsStep(`join:${node}`, `Join ${node}`, [[buildJoinCommand(node)]], {
+  const guide = {
+    ...joinOf(node, 'join'),
+    title: `Join ${node}`,
+    explanation: `${node} shows its token to a member, becomes one too, and starts its part of OVN.`,
+  };
+  return commandsStep(`join:${node}`, guide.title, [guided(guide, [buildJoinCommand(node)])], {
     timeout: 120_000,
     explainFailure: explainMicroovnError,
     ...(undo === undefined ? {} : { undo }),

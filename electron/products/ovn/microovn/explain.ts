@@ -26,6 +26,10 @@ export function explainMicroovnError(output: string, { node }: NodeCommand): Fai
       /UNIQUE constraint failed: core_token_records/,
       { message: 'There is already a token for this node.', fix: 'Retry. This replaces the old token.' },
     ],
+    [
+      /illegal base64 data|invalid character|unexpected end of JSON|lacks a secret/,
+      { message: 'This is not a whole token. A part of it may have been lost in copying.' },
+    ],
     [/Database is online/, { message: `${node} is already a member.` }],
     [
       /control\.socket.*(no such file|connection refused)/s,

@@ -20,7 +20,7 @@ import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
 import { getDatabaseFile, microovnCommonFolder } from './commands.ts';
-import { planMicroovnDeploy, readMicroovnSettings } from './deploy.ts';
+import { planMicroovnDeploy } from './deploy.ts';
 import { planMicroovnAddMember, planMicroovnRemoveMember } from './resize.ts';
 import { ovsdbRaft } from '../traits.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
@@ -241,7 +241,6 @@ export const microovn = defineRecipe({
   networks: () => ovnNetworks,
   check: checkDatapath,
   planDeploy: planMicroovnDeploy,
-  formsCluster: (request) => readMicroovnSettings(request).form,
   planAddMember: planMicroovnAddMember,
   planRemoveMember: planMicroovnRemoveMember,
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.

@@ -37,7 +37,7 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
   const peer = choosePeer(lab, node);
   const isAlreadyMember = listMicroovnMembers(lab).has(node);
   // An earlier attempt may have left a token for this name, which is revoked first.
-  const mayHaveOldToken = true;
+  const mayHaveOldToken = lab.byHand === undefined;
   const rollbackCommands = [nodeCommand(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
     nodesStep(request, [nodeAddresses], microovnNodeKind(request, image)),

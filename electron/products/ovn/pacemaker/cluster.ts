@@ -1,7 +1,6 @@
-import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
+import type { Step, StepOf } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses } from '../info.ts';
-import type { CurrentLabState } from '../../../core/recipes/lab.ts';
+import type { CurrentLabState, LabContext } from '../../../core/recipes/lab.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   buildHostAuthCommand,
@@ -9,8 +8,13 @@ import {
   buildPcsdSetupCommands,
   pcs,
   buildWaitForCibCommand,
+  buildCibProbe,
 } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
+import { guided, joinOf, onlyByProbe, type GuideStep } from '../../../core/steps/guide.ts';
+import { shellProbe } from '../../../core/recipes/by-hand.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 
 export const corosyncConfFile = '/etc/corosync/corosync.conf';
 /**
@@ -45,7 +49,9 @@ function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]):
             'status=none',
           ),
           pcs(executingNode, 'pcsd accept_token', tokenFile),
-          pcs(executingNode, 'host auth', ...hostArgs, '--token', tokenFile),
+          ...guided(describeAuth(executingNode, labNodes, setUpResult), [
+            pcs(executingNode, 'host auth', ...hostArgs, '--token', tokenFile),
+          ]),
         ],
       ],
       {
@@ -55,6 +61,27 @@ function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]):
     ...copySteps('copy-keys', 'the keys', executingNode, labNodes, keyFiles),
   ];
 }
+
+const setUpResult = 'Set up the cluster';
+
+const isConfiguredMember = ({ databases }: LabView, name: string): boolean =>
+  databases.some(
+    ({ id, replicas }) =>
+      id === 'corosync' && replicas.some(({ servers }) => servers.some(({ node }) => node === name)),
+  );
+
+const describeAuth = (executingNode: string, labNodes: readonly OvnNodeAddresses[], result: string): GuideStep => ({
+  id: `auth:${result}`,
+  result,
+  subject: labNodes[0]?.node ?? executingNode,
+  title: `Let pcs control ${formatList(labNodes.map(({ node }) => node))}`,
+  explanation: 'pcs logs in to pcsd on each node as hacluster, and keeps a token for later commands.',
+  probe: shellProbe(
+    executingNode,
+    labNodes.map(({ node }) => `grep -q '"${node}"' /var/lib/pcsd/known-hosts`).join(' && '),
+  ),
+  isDone: (view) => labNodes.every(({ node }) => isConfiguredMember(view, node)),
+});
 
 /** Returns a step that copies files from one node to all other listed nodes, or no step if there are no others. */
 function copySteps(
@@ -83,24 +110,38 @@ function copySteps(
  * Plans the authentication of nodes that join: sets a password on each, then lets pcs on all nodes of the cluster
  * control them (`pcs host auth`).
  */
-export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
+export function pcsAuthSteps(
+  executingNode: string,
+  labNodes: readonly OvnNodeAddresses[],
+  { isByHand = false, result = `Add ${formatList(labNodes.map(({ node }) => node))}` } = {},
+): readonly Step[] {
   const stepIdSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const authGuide = describeAuth(executingNode, labNodes, result);
+  const comparePassword =
+    'chomp(my $typed = <STDIN>); my $hash = (getpwnam "hacluster")[1]; exit(crypt($typed, $hash) ne $hash)';
+  const passwordGuide = (node: string): GuideStep => ({
+    id: `password:${node}`,
+    result,
+    subject: node,
+    title: `Set a password on ${node}`,
+    explanation: 'pcs logs in as the user hacluster, who has no password at first.',
+    probe: { ...nodeCommand(node, 'perl', '-e', comparePassword), stdin: [{ captured: 'hacluster' }] },
+    isDone: (view, hasPassedProbe) => hasPassedProbe(authGuide.id) || isConfiguredMember(view, node),
+  });
   return [
     commandsStep(
       `password${stepIdSuffix}`,
       'Generate a password for hacluster, the user of pcs',
-      [[buildPasswordCommand(executingNode)]],
-      {
-        runsAsEachNodeStarts: true,
-      },
+      [[buildPasswordCommand(executingNode, isByHand)]],
+      { runsAsEachNodeStarts: true },
     ),
     commandsStep(
       `pcsd${stepIdSuffix}`,
       'Set the password and wait for pcsd',
-      labNodes.map(({ node }) => buildPcsdSetupCommands(node)),
+      labNodes.map(({ node }) => guided(passwordGuide(node), buildPcsdSetupCommands(node), 0)),
     ),
-    commandsStep(`auth${stepIdSuffix}`, `Let pcs control ${labNodes.map(({ node }) => node).join(', ')}`, [
-      [buildHostAuthCommand(executingNode, labNodes)],
+    commandsStep(`auth${stepIdSuffix}`, authGuide.title, [
+      guided(authGuide, [buildHostAuthCommand(executingNode, labNodes)]),
     ]),
   ];
 }
@@ -110,10 +151,11 @@ export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAd
  * only mode" in pcs(8)), and then copied. Without that option, pcs would run four times on every node, which takes 13 s
  * of processor time for three nodes. The configuration is copied after the keys, because a node that has it counts as a
  * member.
+ * A user cannot copy files between nodes, and so lets pcs do it.
  * @param hasRunBefore whether the nodes have run before, so that an incomplete configuration may exist
  */
 export function corosyncSetupSteps(
-  { name }: LabRequest,
+  { request: { name }, byHand }: Pick<LabContext, 'request' | 'byHand'>,
   executingNode: string,
   labNodes: readonly OvnNodeAddresses[],
   settings: PacemakerSettings,
@@ -121,16 +163,34 @@ export function corosyncSetupSteps(
 ): readonly Step[] {
   const nodes = labNodes.map(({ node }) => node);
   const { tokenTimeoutMs: totemTimeoutMs } = settings;
-  const localModeOptions = ['--corosync_conf', corosyncConfFile, ...(hasRunBefore ? ['--overwrite'] : [])];
+  const isByHand = byHand !== undefined;
+  const localModeOptions = isByHand
+    ? []
+    : ['--corosync_conf', corosyncConfFile, ...(hasRunBefore ? ['--overwrite'] : [])];
+  const guide: GuideStep = {
+    id: 'setup',
+    result: setUpResult,
+    subject: executingNode,
+    title: 'Create the cluster',
+    explanation: "Writes Corosync's configuration, which lists all members from the start, and its key.",
+    probe: nodeCommand(executingNode, 'grep', '-q', 'ring0_addr', corosyncConfFile),
+    isDone: (view) => isConfiguredMember(view, executingNode),
+  };
   return [
-    ...keySteps(executingNode, labNodes),
+    ...(isByHand
+      ? pcsAuthSteps(executingNode, labNodes, { isByHand, result: setUpResult })
+      : keySteps(executingNode, labNodes)),
     commandsStep(
       'setup',
       'Set up the cluster',
-      [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${totemTimeoutMs}`, ...localModeOptions)]],
+      [
+        guided(guide, [
+          pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${totemTimeoutMs}`, ...localModeOptions),
+        ]),
+      ],
       { ...(nodes.length > 2 ? {} : { note: 'With two nodes, pcs sets two_node: one node alone has quorum.' }) },
     ),
-    ...copyCorosyncConfSteps(executingNode, nodes),
+    ...(isByHand ? [] : copyCorosyncConfSteps(executingNode, nodes)),
   ];
 }
 
@@ -171,7 +231,20 @@ export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'>
   return commandsStep(
     `start${stepIdSuffix}`,
     nodes.length === 1 ? `Start the cluster on ${nodes[0]}` : 'Start the cluster',
-    nodes.map((node): readonly NodeCommand[] => [systemctl(node, 'enable'), systemctl(node, 'start')]),
+    nodes.map((node) =>
+      guided(
+        {
+          id: `start:${node}`,
+          result: 'Start the cluster',
+          subject: node,
+          title: `Start the cluster on ${node}`,
+          explanation: 'Corosync looks for the other members, and Pacemaker runs resources once they have a quorum.',
+          probe: shellProbe(node, 'systemctl -q is-active pacemaker && systemctl -q is-enabled pacemaker'),
+          isDone: onlyByProbe,
+        },
+        [systemctl(node, 'enable'), systemctl(node, 'start')],
+      ),
+    ),
     { note: '`pcs cluster enable` and `pcs cluster start` do the same on each node.' },
   );
 }
@@ -192,7 +265,21 @@ export function clusterPropertiesStep(executingNode: string, { noQuorumPolicy, h
   return commandsStep(
     'properties',
     'Set the properties of the cluster',
-    [[buildWaitForCibCommand(executingNode), ...Object.entries(properties).map(buildSetCommand)]],
+    [
+      guided(
+        {
+          id: 'properties',
+          result: 'Start the cluster',
+          subject: executingNode,
+          title: 'Set the properties of the cluster',
+          explanation: 'Pacemaker starts no resource while fencing is on and there is no fence device.',
+          probe: buildCibProbe(executingNode, "//nvpair[@name='stonith-enabled'] | //primitive[@class='stonith']"),
+          isDone: onlyByProbe,
+        },
+        [buildWaitForCibCommand(executingNode), ...Object.entries(properties).map(buildSetCommand)],
+        /* mainIndex */ 2,
+      ),
+    ],
     {
       note: `The nodes wait 2 s for a DC instead of 20 s. Fencing is off${hasFencing ? ' until all nodes have joined' : ', because this lab has no fence device and nothing would start'}. Pacemaker does not slow down under load, because a node sees the load of the whole machine. \`pcs property set\` does the same.`,
     },
@@ -204,7 +291,17 @@ export function pacemakerJoinStep(executingNode: string, { node }: OvnNodeAddres
   return commandsStep(
     `join:${node}`,
     `Add ${node} to the cluster`,
-    [[pcs(executingNode, 'cluster node add', node, '--start', '--enable')]],
+    [
+      guided(
+        {
+          ...joinOf(node, 'join'),
+          title: `Add ${node} to the cluster`,
+          explanation: `Adds ${node} to Corosync's configuration on every member, copies the keys to it, and starts it.`,
+          isDone: (view) => isConfiguredMember(view, node),
+        },
+        [pcs(executingNode, 'cluster node add', node, '--start', '--enable')],
+      ),
+    ],
     { timeout: 180_000 },
   );
 }

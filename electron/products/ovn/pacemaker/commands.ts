@@ -32,9 +32,18 @@ export const formatMasterRemotes = (
 /**
  * Builds a command that generates a password for hacluster, the user of pcs. Later commands can use its output as
  * `{ captured: 'hacluster' }`.
+ * @param isRepeatable whether it prints the same password each time, for commands that the user types one by one
  */
-export const buildPasswordCommand = (node: string): NodeCommand => ({
-  ...nodeCommand(node, 'cat', '/proc/sys/kernel/random/uuid'),
+export const buildPasswordCommand = (node: string, isRepeatable = false): NodeCommand => ({
+  ...(isRepeatable
+    ? nodeCommand(
+        node,
+        'sh',
+        '-c',
+        'umask 077; [ -s "$0" ] || cat /proc/sys/kernel/random/uuid >"$0"; cat "$0"',
+        '/dev/shm/hacluster',
+      )
+    : nodeCommand(node, 'cat', '/proc/sys/kernel/random/uuid')),
   capture: { name: 'hacluster', secret: true },
 });
 
@@ -110,3 +119,7 @@ export function buildPacemakerChassisCommand(
 /** Lists the services that are clients of the databases, and that Pacemaker does not manage. */
 export const listClientServices = ({ manageNorthd }: PacemakerSettings): readonly Service[] =>
   (manageNorthd ? ['ovn-controller'] : ['ovn-northd', 'ovn-controller']).map((unit) => ({ unit, runitName: unit }));
+
+/** Builds a probe that succeeds if the cluster's configuration has an element that matches this XPath. */
+export const buildCibProbe = (node: string, xpath: string): NodeCommand =>
+  nodeCommand(node, 'cibadmin', '--query', '--xpath', xpath);

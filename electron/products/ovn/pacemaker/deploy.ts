@@ -53,8 +53,10 @@ import { getObservedSettings } from './observed-settings.ts';
  */
 export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets } = lab;
-  const settings = lab.view === null ? parsePacemakerSettings(request) : getObservedSettings(lab);
-  const labNodes = listNodesToDeploy(request, excludeBalancer(lab.resources)).map((node) =>
+  const requested = lab.view === null ? parsePacemakerSettings(request) : getObservedSettings(lab);
+  // The chassis of a lab that is formed by hand were set up without workloads.
+  const settings = lab.byHand === undefined ? requested : { ...requested, demo: false };
+  const labNodes = listNodesToDeploy({ ...lab, resources: excludeBalancer(lab.resources) }).map((node) =>
     getNodeAddresses(node, subnets),
   );
   if (!settings.formsCluster) return planUnformedDeploy(lab, settings, labNodes);
@@ -79,7 +81,7 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
       ? planNewCluster(setup)
       : planRestOfCluster(setup, { members, membersWithoutConfFile, nonMembers })),
     ...planBalancerSetup(lab, settings, labNodes),
-    pushCibStep(pcsNode.node),
+    ...(lab.byHand === undefined ? [pushCibStep(pcsNode.node)] : []),
     waitForPromotionStep(pcsNode.node, nodeNames, getVirtualIp(subnets, settings), settings),
     ...(settings.hasFencing ? planFencingSteps(pcsNode.node, lab.view) : []),
     startOvnClientsStep(lab, labNodes, settings),
@@ -150,17 +152,28 @@ interface Membership {
 /** Plans a new cluster: sets it up on all nodes at once, prepares its resources, and starts it. */
 function planNewCluster({ lab, settings, labNodes, executingNode }: ClusterSetup): readonly Step[] {
   const haveNodesRunBefore = excludeBalancer(lab.resources).nodes.some(({ state }) => state !== 'created');
-  return [
-    ...corosyncSetupSteps(lab.request, executingNode, labNodes, settings, haveNodesRunBefore),
-    ...planResourceSteps(
-      executingNode,
-      getVirtualIp(lab.subnets, settings),
-      settings,
-      /* isClusterRunning */ false,
-      /* view */ null,
-    ),
-    startPacemakerStep(labNodes.map(({ node }) => node)),
+  const virtualIp = getVirtualIp(lab.subnets, settings);
+  // A user may have left nodes out of `pcs cluster setup`. They are added afterwards.
+  const configured = listConfiguredNodes(lab.byHand?.view ?? null);
+  const founders = labNodes.filter(({ node }) => configured.size === 0 || configured.has(node));
+  const setUpSteps = corosyncSetupSteps(lab, executingNode, founders, settings, haveNodesRunBefore);
+  const startSteps = [
+    startPacemakerStep(founders.map(({ node }) => node)),
     clusterPropertiesStep(executingNode, settings),
+  ];
+  if (lab.byHand === undefined)
+    return [...setUpSteps, ...planResourceSteps(executingNode, virtualIp, settings, 'empty', null), ...startSteps];
+  const joinSteps = labNodes
+    .filter((labNode) => !founders.includes(labNode))
+    .flatMap((labNode) => [
+      ...pcsAuthSteps(executingNode, [labNode], { isByHand: true }),
+      pacemakerJoinStep(executingNode, labNode),
+    ]);
+  return [
+    ...setUpSteps,
+    ...startSteps,
+    ...joinSteps,
+    ...planResourceSteps(executingNode, virtualIp, settings, 'cluster', null),
   ];
 }
 
@@ -179,13 +192,7 @@ function planRestOfCluster(
     // These properties turn fencing off, which must not happen to a cluster that relies on it.
     ...(hasFenceDevice(lab.view) ? [] : [clusterPropertiesStep(executingNode, settings)]),
     ...nonMembers.map((labNode) => pacemakerJoinStep(executingNode, labNode)),
-    ...planResourceSteps(
-      executingNode,
-      getVirtualIp(lab.subnets, settings),
-      settings,
-      /* isClusterRunning */ true,
-      lab.view,
-    ),
+    ...planResourceSteps(executingNode, getVirtualIp(lab.subnets, settings), settings, 'copy', lab.view),
   ];
 }
 
@@ -215,15 +222,20 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
   };
 }
 
+/** The view models Corosync as a database. A replica's `servers` are the members in that node's own configuration. */
+const listCorosyncReplicas = (view: OvnLab['view']) =>
+  view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
+
+const listConfiguredNodes = (view: OvnLab['view']): ReadonlySet<string> =>
+  new Set(listCorosyncReplicas(view).flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));
+
 /**
  * Returns the members of the cluster: the nodes in Corosync's configuration, according to the nodes that respond.
  * @throws LabError 'source/silent' if no node reports a configuration, and a running node does not respond
  */
 export function listCorosyncNodes({ resources, view }: CurrentLabState): ReadonlySet<string> {
-  // The view models Corosync as a database. A replica's `servers` are the members in that node's own configuration.
-  const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
-  const configuredServers = replicas.flatMap(({ servers }) => servers);
-  const members = new Set(configuredServers.flatMap(({ node }) => node ?? []));
+  const replicas = listCorosyncReplicas(view);
+  const members = listConfiguredNodes(view);
   if (members.size > 0 || view === null) return members;
   const runningNodes = excludeBalancer(resources)
     .nodes.filter(({ state }) => state === 'running')

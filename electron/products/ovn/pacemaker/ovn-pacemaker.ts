@@ -130,7 +130,6 @@ export const ovnPacemaker = defineRecipe({
   ],
   check: (request) => void parsePacemakerSettings(request),
   networks: () => ovnNetworks,
-  formsCluster: (request) => getPacemakerSettings(request).formsCluster,
   planDeploy: planPacemakerDeploy,
   planAddMember: planPacemakerAddNode,
   planRemoveMember: planPacemakerRemoveNode,

@@ -65,7 +65,7 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   const membersAfterJoin = [...new Set([...corosyncNodes, node])].toSorted();
   const planJoin = (): readonly Step[] => [
     ...pacemakerTlsSteps(settings, [labNode], /* isNewCluster */ false),
-    ...pcsAuthSteps(peer, [labNode]),
+    ...pcsAuthSteps(peer, [labNode], { isByHand: lab.byHand !== undefined }),
     {
       ...pacemakerJoinStep(peer, labNode),
       undo: [

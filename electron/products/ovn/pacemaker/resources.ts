@@ -2,9 +2,10 @@ import type { FactId } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
-import { ovndbClone, pcs, ovndbResource, virtualIpResource } from './commands.ts';
+import { ovndbClone, pcs, ovndbResource, virtualIpResource, buildCibProbe } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { listAgentCertificateParameters } from './tls.ts';
+import { guided, onlyByProbe } from '../../../core/steps/guide.ts';
 
 /** The files with the old and the new CIB. Both stay on the node, so that users can read them. */
 const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/cluster.xml'];
@@ -24,6 +25,8 @@ interface CibEdit {
   /** The arguments of `pcs`. */
   readonly pcsLine: string;
   readonly note: string;
+  /** What it does, and the XPath of its result in the CIB. Missing for an edit that only repairs an older lab. */
+  readonly guide?: { readonly explanation: string; readonly xpath: string };
 }
 
 /**
@@ -31,16 +34,18 @@ interface CibEdit {
  * and each step's note says how its command differs for pcs 0.11.
  * The steps only change a file, which {@link pushCibStep} then pushes as a whole, as pcs(8) recommends. So Pacemaker
  * reacts only once, and an interrupted plan leaves the cluster unchanged.
- * @param isClusterRunning false for a new cluster, which is configured before it starts
+ * @param target what the commands change: a file with an `empty` configuration for a cluster that has not started, a
+ *   `copy` of the running cluster's, or the `cluster` itself, so that a user sees the effect of each command
  * @param view shows which resources exist already. With null, all are created
  */
 export function planResourceSteps(
   executingNode: string,
   masterIp: string,
   settings: PacemakerSettings,
-  isClusterRunning: boolean,
+  target: 'empty' | 'copy' | 'cluster',
   view: LabView | null,
 ): readonly Step[] {
+  const isClusterRunning = target !== 'empty';
   const edits = [
     ...(findResource(view, ovndbResource) === undefined
       ? [buildDatabaseResourceEdit(masterIp, settings)]
@@ -48,6 +53,23 @@ export function planResourceSteps(
     // A lab with a load balancer needs no virtual IP address.
     ...(settings.hasLoadBalancer ? [] : listVirtualIpEdits(view, masterIp, settings)),
   ];
+  const editSteps = edits.map(({ id, title, pcsLine, note, guide }) => {
+    const commands = [pcs(executingNode, target === 'cluster' ? pcsLine : `-f ${preparedCibFile} ${pcsLine}`)];
+    if (guide === undefined) return commandsStep(id, title, [commands], { note });
+    const { explanation, xpath } = guide;
+    const probe = buildCibProbe(executingNode, xpath);
+    const step = {
+      id,
+      result: 'Create the resources',
+      subject: executingNode,
+      title,
+      explanation,
+      probe,
+      isDone: onlyByProbe,
+    };
+    return commandsStep(id, title, [guided(step, commands)], { note });
+  });
+  if (target === 'cluster') return editSteps;
   return [
     commandsStep(
       'prepare',
@@ -65,9 +87,7 @@ export function planResourceSteps(
       ],
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
-    ...edits.map(({ id, title, pcsLine, note }) =>
-      commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${pcsLine}`)]], { note }),
-    ),
+    ...editSteps,
   ];
 }
 
@@ -97,6 +117,10 @@ function buildDatabaseResourceEdit(masterIp: string, settings: PacemakerSettings
   return {
     id: 'resource',
     title: 'Create the promotable resource for the databases',
+    guide: {
+      explanation: "Pacemaker runs OVN's two servers on every node, and promotes those of one node.",
+      xpath: "//primitive[@type='ovndb-servers']",
+    },
     pcsLine: [
       `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
       ...listAgentParameters(masterIp, settings),
@@ -147,18 +171,24 @@ function listVirtualIpEdits(
   const createAddress = {
     id: 'address',
     title: 'Create the resource for the address',
+    guide: {
+      explanation: 'Clients and backups connect to this address, on whichever node it is.',
+      xpath: "//primitive[@type='IPaddr2']",
+    },
     pcsLine: `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${masterIp} ${operationTimeouts} op monitor interval=${monitorIntervalSeconds.address}s`,
     note: `In the documentation: op monitor interval=30s. ${timeoutsNote}`,
   };
   const addOrder = {
     id: 'order',
     title: 'Promote first, then start the address',
+    guide: { explanation: 'Clients then never reach a server that is still a backup.', xpath: '//rsc_order' },
     pcsLine: `constraint order promote ${ovndbClone} then ${virtualIpResource}`,
     note: 'As in the documentation.',
   };
   const addColocation = {
     id: 'colocation',
     title: 'Keep the address with the promoted server',
+    guide: { explanation: 'After a failover, the address moves to the new active node.', xpath: '//rsc_colocation' },
     pcsLine: `constraint colocation add ${virtualIpResource} with Promoted ${ovndbClone} score=INFINITY`,
     note: `In the documentation: pcs constraint colocation add ${virtualIpResource} with master ${ovndbClone} score=INFINITY. The word "master" is deprecated.`,
   };

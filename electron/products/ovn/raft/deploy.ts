@@ -13,10 +13,10 @@ import {
 } from '../../../core/recipes/lab-objects.ts';
 import { getDatapathType } from '../datapath.ts';
 import { buildOvnNodeKind, type OvnNodeAddresses, type OvnLab } from '../info.ts';
-import { describeMissingChassis, describeUnboundPorts, describeMissingOvsdbReplicas } from '../health.ts';
+import { describeMissingChassis, describeUnboundPorts, describeMissingOvsdbReplicas, hasNoLeader } from '../health.ts';
 import { exampleNetworkSteps } from '../workloads/example.ts';
 import { planHealthAndPacketSteps } from '../packet.ts';
-import { buildDemoSwitchArgs, buildWaitForPortCommand } from '../workloads/demo-ports.ts';
+import { buildDemoSwitchArgs, buildWaitForPortCommand, buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { buildEditRemotesCommand } from './edit-remotes.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
@@ -44,6 +44,8 @@ import {
   type Service,
 } from '../../../core/recipes/service-commands.ts';
 import { withObservedAddresses } from './observed-addresses.ts';
+import { bootstrapOf, guided, joinOf, onlyByProbe } from '../../../core/steps/guide.ts';
+import { findFounder, hasOwnServer, shellProbe, shouldFormCluster } from '../../../core/recipes/by-hand.ts';
 
 /** Returns the settings of an `ovn-raft` lab as typed values. */
 export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
@@ -64,7 +66,7 @@ export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
 export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { transport, demo } = readOvnRaftSettings(request);
-  const labNodes = listNodesToDeploy(request, lab.resources).map((node) =>
+  const labNodes = listNodesToDeploy(lab).map((node) =>
     withObservedAddresses(lab.view, getNodeAddresses(node, subnets)),
   );
   const startedNodes = new Set(lab.resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
@@ -72,7 +74,7 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const chassisOnlyNodes = labNodes.filter((labNode) => !serverNodes.includes(labNode));
   const isNewLab = lab.view === null;
   const chains = serverNodes.map((labNode) => {
-    const createsDemoSwitch = demo && labNode === labNodes[0];
+    const createsDemoSwitch = demo && labNode === labNodes[0] && lab.byHand === undefined;
     return [
       ...buildRaftMemberChain(lab, labNode, serverNodes, startedNodes.has(labNode.node)),
       ...(createsDemoSwitch ? buildDemoSwitchCommands(labNode, labNodes, isNewLab) : []),
@@ -82,12 +84,16 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const needsCertificateAuthority = nodesWithoutCertificate.length === labNodes.length;
   const noProgramPrefix = '';
   const healthStep = ovnRaftHealthStep(request, labNodes);
-  return [
+  const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'ovn', buildOvnNodeKind(request, image)),
     nodesStep(request, labNodes, buildOvnNodeKind(request, image)),
     ...(transport === 'ssl' && nodesWithoutCertificate.length > 0
       ? certificateSteps(nodesWithoutCertificate, needsCertificateAuthority)
       : []),
+  ];
+  if (!shouldFormCluster(request)) return infrastructureSteps;
+  return [
+    ...infrastructureSteps,
     commandsStep(
       'form',
       demo ? 'Form the Raft clusters, connect the workload ports' : 'Form the Raft clusters',
@@ -104,6 +110,7 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
             { timeout: 180_000 },
           ),
         ]),
+    ...(demo && lab.byHand !== undefined ? [lateDemoStep(labNodes)] : []),
     ...planHealthAndPacketSteps(lab, labNodes, demo, healthStep),
     ...exampleNetworkSteps(lab, noProgramPrefix, labNodes),
   ];
@@ -126,16 +133,39 @@ export function buildRaftMemberChain(
   const missingDatabases = raftDatabases.filter(
     (database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node),
   );
+  const { node } = labNode;
+  const ownOf = chooseGuideResult(lab, labNode, serverNodes);
   const fileCreationCommands = missingDatabases.flatMap((database) => {
-    const nodeToJoin = chooseNodeToJoin(view, database, labNode, serverNodes);
-    const createsCluster = nodeToJoin === null;
-    return createsCluster
-      ? [
-          ...buildExistingClusterChecks(view, database),
-          buildCreateClusterCommand(database, labNode, transport, electionTimer),
-        ]
-      : buildJoinClusterCommand(database, labNode, nodeToJoin, transport);
+    const nodeToJoin = chooseNodeToJoin(lab, database, labNode, serverNodes);
+    const guide = {
+      ...ownOf(node, database.id),
+      probe: nodeCommand(node, 'test', '-e', getRaftDatabaseFile(database)),
+      isDone: ({ databases }: LabView) => [findReplica(databases, database.id, node) ?? []].flat().some(hasOwnServer),
+    };
+    if (nodeToJoin !== null)
+      return guided(
+        {
+          ...guide,
+          title: `Join ${node} to ${database.name}`,
+          explanation: `Writes a file that only says which server to ask. ${node} asks ${nodeToJoin.node} when its server starts.`,
+        },
+        [buildJoinClusterCommand(database, labNode, nodeToJoin, transport)],
+      );
+    const explanation = `Writes the file of a Raft cluster with a new ID, and with ${node} as its only server.`;
+    return [
+      ...buildExistingClusterChecks(view, database),
+      ...guided({ ...guide, title: `Create ${database.name}`, explanation }, [
+        buildCreateClusterCommand(database, labNode, transport, electionTimer),
+      ]),
+    ];
   });
+  const startGuide = {
+    ...ownOf(node, 'servers'),
+    title: `Start the servers of ${node}`,
+    explanation: `${ownOf === bootstrapOf ? 'Each server elects itself' : 'Each server asks to be added, and copies the log'}. From now on, they start with the node.`,
+    probe: shellProbe(node, formatRunsLine(raftServices.servers)),
+    isDone: onlyByProbe,
+  };
   return [
     // Remove any database file that an interrupted attempt has left without a server.
     ...(hasRunBefore && missingDatabases.length > 0
@@ -148,10 +178,32 @@ export function buildRaftMemberChain(
       ? [nodeCommand(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile))]
       : []),
     // Start the servers first, so that they connect to each other while the chassis is set up.
-    buildEnableCommand(lab, labNode.node, ...raftServices.servers),
+    ...guided(startGuide, [buildEnableCommand(lab, labNode.node, ...raftServices.servers)]),
     ...buildChassisChain(lab, labNode, serverNodes),
   ];
 }
+
+/** Tells whether a node's guided steps bootstrap the clusters, or add the node to them. */
+const chooseGuideResult = (lab: OvnLab, labNode: RaftServerNode, serverNodes: readonly RaftServerNode[]) =>
+  raftDatabases.some((database) => chooseNodeToJoin(lab, database, labNode, serverNodes) === null)
+    ? bootstrapOf
+    : joinOf;
+
+const formatRunsLine = (services: readonly Service[]): string =>
+  services.map(({ unit }) => `systemctl -q is-active ${unit} && systemctl -q is-enabled ${unit}`).join(' && ');
+
+/** Adds the demo to chassis that the user has set up, and whose commands should be those of OVN's documentation. */
+const lateDemoStep = (labNodes: readonly OvnNodeAddresses[]): Step =>
+  commandsStep(
+    'demo',
+    'Connect the workload ports',
+    labNodes.map((labNode, index) => [
+      nodeCommand(labNode.node, 'ovs-vsctl', '--timeout=20', ...buildDemoInterfaceArgs(labNode)),
+      nodeCommand(labNode.node, 'workload-ports'),
+      ...(index === 0 ? buildDemoSwitchCommands(labNode, labNodes, /* isNewCluster */ false).slice(-1) : []),
+    ]),
+    { isTemporaryRefusal: hasNoLeader },
+  );
 
 /**
  * Builds commands that fail if a stopped server already belongs to a cluster, so that no second cluster is created.
@@ -173,8 +225,12 @@ function buildExistingClusterChecks(view: LabView | null, database: RaftOvnDatab
  * Builds the command that starts services, now and with their node. A new lab uses the image's `enable-now`, because
  * `systemctl` would add about 90 ms of processor time for each node to its deploy.
  */
-const buildEnableCommand = ({ resources }: OvnLab, node: string, ...services: readonly Service[]): NodeCommand =>
-  resources.nodes.length === 0
+const buildEnableCommand = (
+  { resources, byHand }: OvnLab,
+  node: string,
+  ...services: readonly Service[]
+): NodeCommand =>
+  resources.nodes.length === 0 && byHand === undefined
     ? nodeCommand(node, 'enable-now', ...services.map(({ unit }) => unit))
     : serviceCommand(resources.nodes, node, 'enable', ...services);
 
@@ -185,8 +241,18 @@ function buildChassisChain(
   serverNodes: readonly RaftServerNode[],
 ): readonly NodeCommand[] {
   const { request } = lab;
-  const settings = readOvnRaftSettings(request);
+  const deployed = readOvnRaftSettings(request);
+  const isLateDemo = lab.byHand !== undefined && lab.view === null;
+  const settings = { ...deployed, demo: deployed.demo && !isLateDemo };
   const { node } = labNode;
+  const services = hasRaftServers(request, node) ? raftServices.clients : [ovnServices.controller];
+  const guide = {
+    ...chooseGuideResult(lab, labNode, serverNodes)(node, 'chassis'),
+    title: `Make ${node} a chassis`,
+    explanation: `Tells Open vSwitch where the databases and the tunnels' end are, and starts OVN's daemons.`,
+    probe: shellProbe(node, `ovs-vsctl get open_vswitch . external_ids:ovn-remote && ${formatRunsLine(services)}`),
+    isDone: onlyByProbe,
+  };
   const setUpCommand = buildRaftChassisCommand(labNode, serverNodes, settings);
   const hasRunBefore = lab.resources.nodes.some((one) => one.node === node && one.state !== 'created');
   // The user may have changed the settings of a chassis that is set up, so it only learns of the servers that it lacks.
@@ -207,11 +273,10 @@ function buildChassisChain(
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
     nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-    ...(hasRunBefore ? completingCommands : [setUpCommand]),
-    buildEnableCommand(
-      lab,
-      labNode.node,
-      ...(hasRaftServers(request, labNode.node) ? raftServices.clients : [ovnServices.controller]),
+    ...guided(
+      guide,
+      [...(hasRunBefore ? completingCommands : [setUpCommand]), buildEnableCommand(lab, node, ...services)],
+      0,
     ),
     buildWorkloadMtuCommand(labNode.node),
     ...(settings.demo ? [nodeCommand(labNode.node, 'workload-ports')] : []),
@@ -223,7 +288,7 @@ function buildChassisChain(
  * first server node. Returns null if that is `labNode` itself, which then has to create the cluster.
  */
 function chooseNodeToJoin(
-  view: LabView | null,
+  { view, byHand }: OvnLab,
   { id }: RaftOvnDatabase,
   labNode: RaftServerNode,
   serverNodes: readonly RaftServerNode[],
@@ -235,7 +300,16 @@ function chooseNodeToJoin(
   const joinableNodes = others.filter(({ node }) =>
     database?.replicas.some((one) => one.node === node && one.answers && one.kind !== 'joining'),
   );
-  const chosenNode = joinableNodes.find(({ node }) => node === leader) ?? joinableNodes[0] ?? serverNodes[0];
+  // A user can create the two databases on different nodes.
+  const founder = findFounder(
+    byHand?.view.databases.find((one) => one.id === id),
+    serverNodes[0]?.node,
+  );
+  const chosenNode =
+    joinableNodes.find(({ node }) => node === leader) ??
+    joinableNodes[0] ??
+    serverNodes.find(({ node }) => node === founder) ??
+    serverNodes[0];
   return chosenNode === undefined || chosenNode.node === labNode.node ? null : chosenNode;
 }
 

@@ -44,6 +44,7 @@ import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { ovnRaftSolutions } from '../solutions/raft.ts';
 import { describeOvnAccess } from '../client-access.ts';
+import { formParameter } from '../../../core/recipes/by-hand.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
@@ -81,6 +82,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     demoParameter,
     exampleParameter,
     namespacesParameter,
+    formParameter,
   ],
   console: [
     'ovn-nbctl show',

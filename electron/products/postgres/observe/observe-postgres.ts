@@ -7,7 +7,6 @@ import { LeaderlessTimer } from '../../../core/observers/leaderless.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
 import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import { toObserved } from '../../../core/observers/poll-nodes.ts';
-import { shouldSetUpServers } from '../deploy.ts';
 import { streamingReplication } from '../traits.ts';
 import { watchPostgresClients } from './client-watch.ts';
 import type { PostgresClientProfile } from './clients.ts';
@@ -19,6 +18,7 @@ import { PostgresServerSource } from './server-source.ts';
 import { replicationLinkCommands } from './stream.ts';
 import { buildPostgresWarnings } from './warnings.ts';
 import { defaultPostgresPort } from '../commands.ts';
+import { shouldFormCluster } from '../../../core/recipes/by-hand.ts';
 
 /** The ID and the titles that a recipe gives its PostgreSQL database. */
 export type PostgresDatabaseIdentity = Pick<DatabaseView, 'id' | 'title' | 'short'>;
@@ -55,7 +55,7 @@ export function watchPostgres(
     return new PostgresServerSource({ ...options, exec }, clients.name);
   });
   // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
-  const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
+  const applyClientProbes = shouldFormCluster(lab.request) ? watchPostgresClients(lab, clients) : null;
   const stallDebouncer = new ProblemDebouncer(lab.reportChange);
   lab.addPart({
     // Holds back views while a stall is suspected, but only at the start: a busy standby is always behind, so it would

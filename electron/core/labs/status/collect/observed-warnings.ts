@@ -3,6 +3,7 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import { hasFaultDuringDeploy } from '../../../../../shared/verdict/half-formed.ts';
 import { listNonMemberWarnings } from '../../member-nodes.ts';
 import type { PassContext } from '../pass.ts';
+import { shouldFormCluster } from '../../../recipes/by-hand.ts';
 
 type Context = Pick<PassContext, 'resources' | 'observers' | 'observations' | 'isDeploy' | 'currentAndFormerMembers'>;
 
@@ -25,7 +26,7 @@ export function isIntended({ code, node = '', unfinished }: Warning, view: LabVi
   const isAboutSetUp = unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
   const isSetUpElsewhere = observers?.openRunWatch?.warning?.code === 'change/running' && view.state !== 'complete';
   if (view.runId !== null || isSetUpElsewhere) return isAboutSetUp;
-  const isFormedByHand = resources.recipe?.formsCluster?.(resources.request) === false;
+  const isFormedByHand = !shouldFormCluster(resources.request) || observers?.formingWatch?.state != null;
   // A former member has been removed on purpose.
   if (code === 'node/not-a-member') return isFormedByHand || currentAndFormerMembers.has(node);
   // While the user is still joining nodes by hand, the number of voters is not final.

@@ -1,0 +1,240 @@
+import type { Forming, FormingStep, JoinMistake, NextStep, NodeJoin } from '../../../shared/model/forming.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { formatRemedyCommand } from '../../../shared/verdict/remedy.ts';
+import { hasJoined, hasOwnServer } from '../recipes/by-hand.ts';
+import { findMistake, type FoundMistake } from './mistakes.ts';
+import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
+import { hasOwnCluster, isStepDone, listNeededValues, type Progress } from './progress.ts';
+import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
+
+/** A paused plan, and how far the lab has come in it. */
+export interface FormingState {
+  readonly plan: PausedPlan;
+  readonly progress: Progress;
+  /** The product's command that shows the cluster. */
+  readonly statusCommand: string;
+}
+
+/**
+ * Lists the steps that remain. A step counts as open again if a later one needs its output, and that is lost, as for a
+ * token that was printed where Quorate could not see it.
+ */
+export function listOpenSteps({ plan, progress }: FormingState, view: LabView): readonly GuidedCommands[] {
+  const isDown = (node: string) =>
+    view.nodes.some((one) => one.name === node && one.state !== 'running' && !one.outside);
+  const undone = plan.guide.filter((step) => !isStepDone(step, view, progress.passedProbes) && !isDown(step.subject));
+  // Values are only read for the steps that can come next.
+  const lostValues = (hasBegun(view, plan.founder) ? undone : undone.slice(0, 1))
+    .flatMap(({ commands }) => listNeededValues(commands))
+    .filter((name) => !progress.values.has(name));
+  return plan.guide.filter(
+    (step) => undone.includes(step) || step.commands.some(({ capture }) => lostValues.includes(capture?.name ?? '')),
+  );
+}
+
+/** Lists the running nodes of a plan that are not members yet, or have a server that is still on its way. */
+function listArrivingNodes({ nodes }: PausedPlan, view: LabView): readonly string[] {
+  const replicas = view.databases.flatMap((database) => database.replicas);
+  const isOnItsWay = (node: string) =>
+    replicas.some(
+      (one) =>
+        one.node === node &&
+        (['joining', 'stopped'].includes(one.kind) ||
+          (one.kind === 'standby' && (one.sync?.connected ?? one.connected) === false)),
+    );
+  return view.nodes
+    .filter(({ name, state, client }) => nodes.includes(name) && state === 'running' && client !== true)
+    .map(({ name }) => name)
+    .filter((name) => !hasJoined(view, name) || isOnItsWay(name));
+}
+
+/** Whether every step's result exists, and every node has arrived. */
+export const isFormed = (state: FormingState, view: LabView): boolean =>
+  listOpenSteps(state, view).length === 0 && listArrivingNodes(state.plan, view).length === 0;
+
+/** Describes how far a lab has formed, and what to do next. Returns null once it is formed. */
+export function buildForming(state: FormingState, view: LabView): Forming | null {
+  if (isFormed(state, view)) return null;
+  const { plan, progress } = state;
+  const openSteps = listOpenSteps(state, view);
+  const mask = createMask(plan, progress.values);
+  const mistake = findMistake({ plan, progress, view, openSteps });
+  const toStep = (step: GuidedCommands): FormingStep => {
+    const { id, title, node, subject } = step;
+    return {
+      id,
+      title,
+      node,
+      subject,
+      shown: mask(formatShownCommand(step, progress.values)),
+      isDone: !openSteps.includes(step),
+    };
+  };
+  const next = chooseNext(state, view, openSteps, mistake);
+  return {
+    isAddition: plan.isAddition,
+    steps: plan.guide.map(toStep),
+    next: { ...next, shown: mask(next.shown) },
+    nodes: plan.nodes.map((node) =>
+      describeJoin(state, view, node, { mistake, hasOpenStep: openSteps.some(({ subject }) => subject === node) }),
+    ),
+    ...(mistake !== null && { mistake: maskMistake(mistake, mask) }),
+  };
+}
+
+function maskMistake(
+  { node, title, meaning, command, quote, at }: JoinMistake,
+  mask: (text: string) => string,
+): JoinMistake {
+  return {
+    node,
+    title,
+    ...(meaning !== undefined && { meaning: mask(meaning) }),
+    ...(command !== undefined && { command: mask(command) }),
+    ...(quote !== undefined && { quote: { ...quote, text: mask(quote.text) } }),
+    ...(at !== undefined && { at }),
+  };
+}
+
+function describeJoin(
+  { plan, progress }: FormingState,
+  view: LabView,
+  node: string,
+  { mistake, hasOpenStep }: { readonly mistake: FoundMistake | null; readonly hasOpenStep: boolean },
+): NodeJoin {
+  if (hasOwnCluster(view, node)) return { node, state: 'own-cluster' };
+  const isArriving = listArrivingNodes(plan, view).includes(node);
+  const isClient = view.nodes.some(({ name, client }) => name === node && client === true) && !hasOpenStep;
+  if ((hasJoined(view, node) || isClient) && !isArriving && findJoiningWord(view, node) === null)
+    return { node, state: 'member' };
+  const tokenStep = plan.guide.find(({ id, subject }) => subject === node && progress.tokens.has(id));
+  const token = tokenStep && { from: tokenStep.node, expiresAt: progress.tokens.get(tokenStep.id)?.expiresAt ?? null };
+  const word = findJoiningWord(view, node);
+  const state = mistake?.node === node ? 'refused' : word !== null ? 'joining' : token ? 'token-issued' : 'outside';
+  return { node, state, ...(word !== null && word !== '' && { word }), ...(token && { token }) };
+}
+
+/**
+ * Returns the product's word for a node that is half way in, an empty text if it has none, or null for any other node.
+ */
+function findJoiningWord(view: LabView, node: string): string | null {
+  const member = view.members.find((one) => (one.node ?? one.name) === node);
+  if (member !== undefined) return hasJoined(view, node) ? null : member.role;
+  const replicas = view.databases.flatMap((database) => database.replicas).filter((one) => one.node === node);
+  const learner = view.databases
+    .flatMap((database) => (database.replicas.some(({ kind }) => kind === 'leader') ? database.replicas : []))
+    .find((one) => one.node === node && one.kind === 'standby');
+  const joining = replicas.find(({ kind }) => kind === 'joining') ?? learner;
+  if (joining !== undefined) return (joining.kind === 'joining' ? joining.status : null) ?? joining.role ?? '';
+  return !hasJoined(view, node) && replicas.some(hasOwnServer) ? '' : null;
+}
+
+/** Chooses the way out of a mistake, or else the first open step of the node that has come furthest. */
+function chooseNext(
+  state: FormingState,
+  view: LabView,
+  openSteps: readonly GuidedCommands[],
+  mistake: FoundMistake | null,
+): NextStep {
+  const { plan, progress } = state;
+  const wayOut = mistake === null ? null : findWayOut(state, view, openSteps, mistake);
+  if (wayOut !== null) return wayOut;
+  const step = chooseStep(plan, openSteps, mistake?.node);
+  if (step === undefined) {
+    const [subject = plan.founder] = listArrivingNodes(plan, view);
+    const explanation = `Every step is done, and ${subject} is on its way. This command shows the cluster.`;
+    return buildCommandStep('wait', `Wait for ${subject}`, {
+      node: plan.founder,
+      subject,
+      explanation,
+      command: state.statusCommand,
+    });
+  }
+  const { id, title, node, subject, explanation, commands, cleanUp = [] } = step;
+  const down = view.nodes.find((one) => [node, subject, plan.founder].includes(one.name) && one.state !== 'running');
+  if (down !== undefined) {
+    const verb = down.state === 'paused' ? 'resume' : 'start';
+    return buildCommandStep('start', `${verb === 'start' ? 'Start' : 'Resume'} ${down.name}`, {
+      node: down.name,
+      subject,
+      explanation: `The step "${title}" needs ${down.name}.`,
+      command: formatRemedyCommand(view.name, { do: verb, nodes: [down.name] }),
+    });
+  }
+  const isRepeated = progress.passedProbes.has(id);
+  return {
+    kind: 'step',
+    id,
+    title,
+    node,
+    subject,
+    explanation: isRepeated
+      ? `${explanation} Quorate has not seen what it printed before. If you still have that, go on with it.`
+      : explanation,
+    shown: formatShownCommand(step, progress.values),
+    command: formatTypedText([...(isRepeated ? cleanUp : []), ...commands], progress.values),
+  };
+}
+
+/** Nodes join in any order, but only after the steps that are about the founder, or about several nodes together. */
+function chooseStep(
+  plan: PausedPlan,
+  openSteps: readonly GuidedCommands[],
+  troubledNode: string | undefined,
+): GuidedCommands | undefined {
+  const isOwnResult = ({ result, subject }: GuidedCommands) =>
+    subject !== plan.founder && plan.guide.every((other) => (other.result === result) === (other.subject === subject));
+  const [first] = openSteps;
+  if (first === undefined || !isOwnResult(first)) return first;
+  const candidates = openSteps.filter(isOwnResult);
+  const isUnderWay = ({ result }: GuidedCommands) =>
+    plan.guide.some((other) => other.result === result && !openSteps.includes(other));
+  return candidates.find(({ subject }) => subject === troubledNode) ?? candidates.find(isUnderWay) ?? first;
+}
+
+/** Returns null if the plan's own steps lead out of the mistake. */
+function findWayOut(
+  { plan, progress }: FormingState,
+  view: LabView,
+  openSteps: readonly GuidedCommands[],
+  { kind, node: subject, hasFailedBefore, warning }: FoundMistake,
+): NextStep | null {
+  const isInvolved = (node: string) => node === subject || hasJoined(view, node);
+  const blocking = kind === 'second-cluster' ? undefined : progress.firewallRules.find(({ node }) => isInvolved(node));
+  if (blocking !== undefined)
+    return buildCommandStep('repair', `Open the firewall of ${blocking.node}`, {
+      node: blocking.node,
+      subject,
+      explanation: `${blocking.node} has a rule that blocks packets, and members must reach each other in both directions. This deletes the rule.`,
+      command: `iptables ${blocking.rule.replace(/^-A/, '-D')}`,
+    });
+  const [remedy] = warning?.remedies ?? [];
+  const hasOpenStep = openSteps.some((step) => step.subject === subject);
+  if (remedy?.do === 'type' && remedy.node !== undefined && !hasOpenStep)
+    return buildCommandStep('repair', `Repair ${remedy.node}`, {
+      node: remedy.node,
+      subject,
+      explanation: '',
+      command: remedy.command,
+    });
+  const isHalfMember = view.members.some((one) => (one.node ?? one.name) === subject) && !hasJoined(view, subject);
+  if (kind === 'failed-command' && hasFailedBefore !== true && !isHalfMember) return null;
+  // A fault of the links ends without any change to the node.
+  if (kind !== 'second-cluster' && view.networks.some(({ links = [] }) => links.length > 0)) return null;
+  const erased =
+    kind === 'second-cluster'
+      ? `${subject}'s cluster and its data`
+      : `${subject}, and what its join has left in the cluster`;
+  return buildCommandStep('reset', `Reset ${subject}`, {
+    node: subject,
+    subject,
+    explanation: `Erases ${erased}, so that it can ${subject === plan.founder ? 'begin' : 'join'} again.`,
+    command: `${formatRemedyCommand(view.name, { do: 'replace-member', node: subject, force: true })} --step-by-step`,
+  });
+}
+
+const buildCommandStep = (
+  kind: NextStep['kind'],
+  title: string,
+  fields: Pick<NextStep, 'node' | 'subject' | 'explanation' | 'command'>,
+): NextStep => ({ kind, id: `${kind}:${fields.node}`, title, shown: fields.command, ...fields });

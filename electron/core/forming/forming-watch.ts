@@ -1,0 +1,192 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import type { FoundNode, FoundResources } from '../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
+import { deriveLabSubnets } from '../../engines/subnets.ts';
+import { recordBaselines } from '../evidence/changes/record-baseline.ts';
+import { PolledSource } from '../observers/polled-source.ts';
+import { memberMarkerFile } from '../recipes/by-hand.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+import { isFormed, listOpenSteps, type FormingState } from './forming-view.ts';
+import { planPaused } from './paused-plan.ts';
+import { readMarkers, readProgress } from './progress.ts';
+import { isJoinedByHand } from './typed-commands.ts';
+
+/** A running lab, as far as its forming depends on it. */
+export interface WatchedLab {
+  readonly recipe: Recipe;
+  readonly resources: FoundResources;
+  readonly view: LabView;
+}
+
+type Engine = Pick<NodeAccess, 'exec'>;
+
+/** How long a single inspection waits for a node whose steps are all done. Most servers start within that time. */
+const arrivalMs = 6000;
+
+/** Lists the nodes that the user makes members. */
+export const listNodesJoinedByHand = ({ nodes }: FoundResources): readonly FoundNode[] =>
+  nodes.filter((node) => isJoinedByHand(node) && getAuxiliaryRole(node.labels) === null);
+
+/**
+ * Reads how far the user has formed a lab. Returns null if no node is left to set up.
+ * @param markers by container id, whether a node has completed its setup. The call adds those that it reads
+ * @throws LabError if the recipe refuses to add a node now
+ */
+export async function readFormingState(
+  engine: Engine,
+  { recipe, resources, view }: WatchedLab,
+  {
+    markers = new Map(),
+    earlier,
+  }: { readonly markers?: Map<string, boolean>; readonly earlier?: FormingState | undefined } = {},
+): Promise<FormingState | null> {
+  const nodes = listNodesJoinedByHand(resources);
+  const unread = nodes.filter(({ id }) => !markers.has(id));
+  for (const [name, isSetUp] of await readMarkers(engine, unread))
+    markers.set(unread.find(({ node }) => node === name)?.id ?? '', isSetUp);
+  // The markers of a deploy are written together, so a node that cannot be asked is like the others.
+  const isAnySetUp =
+    nodes.some(({ id }) => markers.get(id) === true) ||
+    nodes.length < resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null).length;
+  const isOutside = (node: string) => view.nodes.some(({ name, outside }) => name === node && outside === true);
+  const pendingNodes = nodes
+    .filter(({ id, node }) => !(markers.get(id) ?? (isAnySetUp && !isOutside(node))))
+    .map(({ node }) => node);
+  const { request } = view;
+  const subnets = deriveLabSubnets(
+    resources,
+    recipe.networks(request).map(({ role }) => role),
+  );
+  if (pendingNodes.length === 0 || subnets === null) return null;
+  // The nodes exist, so no step that names an image is left.
+  const otherImages = new Map(recipe.auxiliaryImages?.map((folder) => [folder, '']));
+  const plan = planPaused(
+    { recipe, request, subnets, image: '', otherImages, resources, view, pendingNodes },
+    earlier?.plan.founder,
+  );
+  const isSamePlan = earlier?.plan.founder === plan.founder;
+  const progress = await readProgress(engine, resources.nodes, {
+    plan,
+    view,
+    earlier: isSamePlan ? earlier.progress : undefined,
+  });
+  // A program without arguments would wait for input.
+  const statusCommand = recipe.info.console.find((line) => line.includes(' ')) ?? 'ps -e';
+  return { plan, progress, statusCommand };
+}
+
+/**
+ * Marks nodes as set up, so that a later fault is never mistaken for a step that is still to do. Their files are the
+ * baseline from now on, as after a deploy.
+ */
+export async function markAsFormed(
+  engine: Engine,
+  { recipe, resources, view }: WatchedLab,
+  names: readonly string[],
+): Promise<void> {
+  const listing = { exec: engine.exec.bind(engine), list: () => Promise.resolve(resources) };
+  const mark = async ({ id, node }: FoundNode) => {
+    await recordBaselines(listing, view.name, recipe, node);
+    await engine.exec(id, ['sh', '-c', 'mkdir -p "${0%/*}" && touch "$0"', memberMarkerFile], { timeoutMs: 10_000 });
+  };
+  await Promise.all(resources.nodes.filter(({ node }) => names.includes(node)).map(mark));
+}
+
+/** Follows a lab that the user forms by hand. It asks the nodes nothing once they are all set up. */
+export class FormingWatch extends PolledSource {
+  #lab: WatchedLab | null = null;
+  #state: FormingState | null = null;
+  #allDoneSince: Millis | null = null;
+  #refusal: string | null = null;
+  #hasRead = false;
+  #isChangedByRun = false;
+  readonly #markers = new Map<string, boolean>();
+
+  constructor(
+    private readonly context: { readonly engine: Engine; readonly now: () => Millis; readonly onChange: () => void },
+  ) {
+    super(context.now);
+  }
+
+  /** Null if nothing is left to form, or that is not known yet. */
+  get state(): FormingState | null {
+    return this.#state;
+  }
+
+  /** Why the recipe cannot plan the join now, or null. */
+  get refusal(): string | null {
+    return this.#refusal;
+  }
+
+  /** Whether every step was done a moment ago, so that the lab may be formed at any time. */
+  get awaitsArrival(): boolean {
+    return this.#allDoneSince !== null && this.context.now() - this.#allDoneSince < arrivalMs;
+  }
+
+  override get settled(): boolean {
+    return this.#isChangedByRun || this.#hasRead;
+  }
+
+  /** To be called with each view in which all nodes have responded, and which no run is changing. */
+  follow(lab: WatchedLab): void {
+    this.#lab = lab;
+    this.#isChangedByRun = false;
+    if (!this.#hasRead) void this.poll();
+  }
+
+  /** To be called while a run changes the lab, which may set up or replace any node. */
+  pause(): void {
+    this.#lab = null;
+    this.#state = null;
+    this.#isChangedByRun = true;
+    this.#hasRead = false;
+    this.#markers.clear();
+  }
+
+  protected override async pollOnce(): Promise<void> {
+    const lab = this.#lab;
+    if (lab === null) return;
+    const { engine, now } = this.context;
+    try {
+      const state = await readFormingState(engine, lab, { markers: this.#markers, earlier: this.#state ?? undefined });
+      if (this.#lab === null) return;
+      const isComplete =
+        state !== null && lab.view.nodes.every((node) => node.state === 'running') && isFormed(state, lab.view);
+      if (isComplete) {
+        await markAsFormed(engine, lab, state.plan.nodes);
+        this.#markers.clear();
+      }
+      this.#state = state;
+      this.#refusal = null;
+      const isArriving = state !== null && !isComplete && listOpenSteps(state, lab.view).length === 0;
+      this.#allDoneSince = isArriving ? (this.#allDoneSince ?? now()) : null;
+    } catch (error) {
+      // The cluster cannot take a node now, e.g. without a quorum. Its warnings say why, and the last plan stays.
+      if (!(error instanceof LabError)) throw error;
+      this.#refusal = error.message;
+    }
+    this.#hasRead = this.#lab !== null;
+  }
+
+  protected override getPollIntervalMs(): number {
+    return this.#allDoneSince === null ? 1000 : 400;
+  }
+
+  protected override afterPoll(): void {
+    const { plan, progress } = this.#state ?? {};
+    const toJson = (part: unknown) => (part instanceof Map || part instanceof Set ? [...part] : part);
+    if (
+      this.hasResultChanged(
+        plan?.guide.map(({ id }) => id),
+        Object.values(progress ?? {}).map(toJson),
+        this.awaitsArrival,
+        this.#hasRead,
+        this.#refusal,
+      )
+    )
+      this.context.onChange();
+  }
+}

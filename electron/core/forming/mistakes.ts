@@ -1,0 +1,151 @@
+import type { JoinMistake } from '../../../shared/model/forming.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Quote } from '../../../shared/model/quote.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { findCauseLine } from '../../../shared/text/cause-line.ts';
+import { isInformationalWarning } from '../../../shared/verdict/health.ts';
+import { hasJoined } from '../recipes/by-hand.ts';
+import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
+import { hasOwnCluster, type Progress } from './progress.ts';
+import { formatShownCommand } from './typed-text.ts';
+import type { TypedCommand } from './typed-commands.ts';
+
+/** A mistake, and what it takes to get out of it. Its texts are not masked. */
+export interface FoundMistake extends JoinMistake {
+  readonly kind: 'second-cluster' | 'failed-command' | 'stuck';
+  /** Whether the same command has failed before, so that another attempt is unlikely to help. */
+  readonly hasFailedBefore?: boolean;
+  /** The observer's warning, if the mistake is one. */
+  readonly warning?: Warning;
+}
+
+interface Facts {
+  readonly plan: PausedPlan;
+  readonly progress: Progress;
+  readonly view: LabView;
+  /** The steps whose result does not exist. */
+  readonly openSteps: readonly GuidedCommands[];
+}
+
+/** The exit codes of `timeout`, and of a program after Ctrl+C, SIGKILL or SIGTERM. */
+const interruptedExitCodes = [124, 130, 137, 143];
+
+/** Finds the mistake that matters most: a second cluster, then the newest failed command, then a node that is stuck. */
+export function findMistake(facts: Facts): FoundMistake | null {
+  return findSecondCluster(facts) ?? findFailedCommand(facts) ?? findStuckNode(facts) ?? findLoggedRefusal(facts);
+}
+
+function findSecondCluster({ plan, view }: Facts): FoundMistake | null {
+  const node = plan.nodes.find((name) => hasOwnCluster(view, name));
+  if (node === undefined) return null;
+  return {
+    kind: 'second-cluster',
+    node,
+    title: `${node} started a second cluster`,
+    meaning: `${node} is in another cluster than ${plan.founder}. Only one node creates a cluster, and the others join it. Two clusters cannot be merged.`,
+  };
+}
+
+const formatTitle = ({ founder, isAddition }: PausedPlan, node: string): string =>
+  node === founder && !isAddition ? `${node} could not create the cluster` : `${node} could not join`;
+
+function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMistake | null {
+  const failures = progress.typedCommands.flatMap((typed) => {
+    const step = typed.exitCode === 0 ? undefined : findAttemptedStep(typed, openSteps, view);
+    return step === undefined ? [] : [{ typed, step }];
+  });
+  const { typed, step } = failures.at(-1) ?? {};
+  if (typed === undefined || step === undefined) return null;
+  const isInterrupted = interruptedExitCodes.includes(typed.exitCode);
+  const [command] = step.commands;
+  const explained = command === undefined ? null : step.explainFailure?.(typed.output, command, false);
+  const cause = findCauseLine(typed.output.replaceAll('^C', ''));
+  // A step of a recipe folder is "explained" by repeating its error.
+  const known = cause !== '' && explained?.message.includes(cause) === false ? explained.message : undefined;
+  const meaning = isInterrupted ? 'The command was interrupted before it had ended.' : known;
+  return {
+    kind: 'failed-command',
+    node: step.subject,
+    title: formatTitle(plan, step.subject),
+    command: typed.text.split('\n')[0] ?? '',
+    ...(meaning !== undefined && { meaning }),
+    ...(cause !== '' && { quote: { node: typed.node, text: cause } }),
+    at: typed.at,
+    hasFailedBefore: failures.filter((one) => one.step === step && one.typed.text === typed.text).length > 1,
+  };
+}
+
+/**
+ * Finds the open step that a command was meant to do: it runs the same program with the same subcommand, either on the
+ * step's node or about the step's subject. A command from before that subject's container exists is about an older one.
+ */
+function findAttemptedStep(
+  { node, text, at }: TypedCommand,
+  openSteps: readonly GuidedCommands[],
+  { nodes }: LabView,
+): GuidedCommands | undefined {
+  const typedWords = text.split(/[^\w.-]+/);
+  const candidates = openSteps.filter((step) => {
+    const startedAt = nodes.find(({ name }) => name === step.subject)?.since ?? 0;
+    const words = listLeadingWords(formatShownCommand(step, new Map()));
+    return at >= startedAt && words.length > 0 && words.every((word) => typedWords.includes(word));
+  });
+  const namesOtherNode = nodes.some(({ name }) => name !== node && typedWords.includes(name));
+  return (
+    candidates.find((step) => step.subject === node && step.node === node) ??
+    candidates.find((step) => step.node !== step.subject && typedWords.includes(step.subject)) ??
+    candidates.find((step) => step.node === node && !namesOtherNode)
+  );
+}
+
+/**
+ * Returns a command's program and subcommands, e.g. `microovn cluster join`, without what a user may type otherwise.
+ */
+function listLeadingWords(line: string): readonly string[] {
+  const [program = '', ...args] = (line.replace(/^runuser .*? -- /, '').split(' ') ?? []).filter(
+    (word) => !word.startsWith('-'),
+  );
+  const subcommandCount = args.findIndex((word) => !/^[a-z][a-z_-]*$/.test(word));
+  const subcommands = args.slice(0, subcommandCount === -1 ? undefined : subcommandCount).slice(0, 2);
+  return program === '' ? [] : [program.replace(/.*\//, ''), ...subcommands];
+}
+
+/** Whether a warning only says that a node has not come to the step that starts its server, or connects it. */
+export const isAboutOpenStep = (warning: Warning, openSteps: readonly GuidedCommands[]): boolean =>
+  openSteps.some(({ subject }) => subject === warning.node) &&
+  !/^(?:link|disk|member|interface)\/|^node\/(?:away|out-of-memory)$|^replica\/(?:crashing|foreign|damaged)$/.test(
+    warning.code,
+  );
+
+/** Finds a running node that is no member, and about which an observer warns. */
+function findStuckNode({ plan, view, openSteps }: Facts): FoundMistake | null {
+  const outsiders = view.nodes
+    .filter(
+      ({ name, state, cut }) => state === 'running' && !cut && plan.nodes.includes(name) && !hasJoined(view, name),
+    )
+    .map(({ name }) => name);
+  const warning = view.warnings.find(
+    (one) =>
+      outsiders.includes(one.node ?? '') &&
+      !isInformationalWarning(one) &&
+      one.recoversFrom === undefined &&
+      !isAboutOpenStep(one, openSteps),
+  );
+  if (warning?.node === undefined) return null;
+  const { node, message, quote } = warning;
+  return { kind: 'stuck', node, title: formatTitle(plan, node), meaning: message, ...(quote && { quote }), warning };
+}
+
+/** Finds a known refusal in a node's log, which is all that is left of a command that Quorate has not seen. */
+function findLoggedRefusal({ plan, view, openSteps }: Facts): FoundMistake | null {
+  for (const { subject: node, commands, explainFailure } of openSteps.filter((step) => step.node === step.subject)) {
+    const lines = view.evidence?.find((one) => one.node === node)?.newLogLines ?? [];
+    for (const { text, file, lastAt: at } of lines) {
+      const meaning = commands[0] === undefined ? undefined : explainFailure?.(text, commands[0], false)?.message;
+      if (meaning === undefined || meaning.includes(findCauseLine(text))) continue;
+      const quote: Quote = { node, text, log: { file, at } };
+      return { kind: 'failed-command', node, title: formatTitle(plan, node), meaning, quote, at };
+    }
+  }
+  return null;
+}

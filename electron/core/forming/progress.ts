@@ -1,0 +1,136 @@
+import type { NodeAccess } from '../../engines/node-access.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { hasJoined, memberMarkerFile } from '../recipes/by-hand.ts';
+import { formatCommandLine } from '../steps/command-line.ts';
+import type { IssuedToken } from '../steps/guide.ts';
+import type { NodeCommand } from '../steps/step.ts';
+import { askNodes } from './ask-nodes.ts';
+import { listCommands, type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
+import { parseTypedCommands, printTypedCommandsLine, type TypedCommand } from './typed-commands.ts';
+
+/** What the nodes show of a paused plan, beside the lab's view. */
+export interface Progress {
+  /** The ids of the guided steps whose probe has succeeded. */
+  readonly passedProbes: ReadonlySet<string>;
+  /** The unused tokens, by the id of their step. */
+  readonly tokens: ReadonlyMap<string, IssuedToken>;
+  /** The values that commands capture, by name, as far as they exist. They include secrets. */
+  readonly values: ReadonlyMap<string, string>;
+  /** Oldest first. */
+  readonly typedCommands: readonly TypedCommand[];
+  /** The rules that drop or reject packets, as `iptables -S` prints them. */
+  readonly firewallRules: readonly { readonly node: string; readonly rule: string }[];
+}
+
+type Engine = Pick<NodeAccess, 'exec'>;
+
+/** Reads which nodes have completed their setup. A node that does not respond is missing. */
+export async function readMarkers(engine: Engine, nodes: readonly FoundNode[]): Promise<ReadonlyMap<string, boolean>> {
+  const questions = nodes.map(({ node }) => ({ node, line: `test -e ${memberMarkerFile}` }));
+  const answers = await askNodes(engine, nodes, questions);
+  return new Map([...answers].map(([{ node }, output]) => [node, output !== null]));
+}
+
+/** Whether a guided step's result exists. */
+export function isStepDone(step: GuidedCommands, view: LabView, passedProbes: ReadonlySet<string>): boolean {
+  const { id, subject, isDone = () => hasJoined(view, subject) } = step;
+  return !hasOwnCluster(view, subject) && (passedProbes.has(id) || isDone(view, (other) => passedProbes.has(other)));
+}
+
+/** Whether a node has a server of another cluster than the lab's. */
+export const hasOwnCluster = ({ databases }: LabView, name: string): boolean =>
+  databases.some(({ replicas }) => replicas.some(({ node, foreign }) => node === name && foreign === true));
+
+/** Lists the names of the captured values that commands use, and do not capture themselves. */
+export function listNeededValues(commands: readonly NodeCommand[]): readonly string[] {
+  const used = commands
+    .flatMap(({ words, stdin = [], environment = {} }) => [...words, ...stdin, ...Object.values(environment)])
+    .flatMap((argument) => (typeof argument === 'string' ? [] : [argument.captured]));
+  return [...new Set(used)].filter((name) => !commands.some(({ capture }) => capture?.name === name));
+}
+
+/**
+ * Runs the probes of a paused plan, and reads the values that its remaining steps need.
+ * @param earlier stands in for the probes that get no answer, so that a slow node unticks no step
+ */
+export async function readProgress(
+  engine: Engine,
+  nodes: readonly FoundNode[],
+  {
+    plan,
+    view,
+    earlier,
+  }: { readonly plan: PausedPlan; readonly view: LabView; readonly earlier?: Progress | undefined },
+): Promise<Progress> {
+  const values = new Map<string, string>();
+  const readValues = async (users: readonly NodeCommand[], openSteps: readonly GuidedCommands[]) => {
+    const needed = users.flatMap((user) => listNeededValues([user])).filter((name) => !values.has(name));
+    const reads = listCommands(plan.steps).flatMap((command) => {
+      const { capture, guide } = command;
+      if (capture === undefined || !needed.includes(capture.name) || openSteps.some(({ id }) => id === guide?.id))
+        return [];
+      const read = guide === undefined ? command : capture.recall;
+      return read === undefined ? [] : [{ name: capture.name, node: read.node, line: formatCommandLine(read, values) }];
+    });
+    const outputs = await askNodes(engine, nodes, reads);
+    for (const read of reads) {
+      const value = outputs.has(read) ? outputs.get(read)?.trim() : earlier?.values.get(read.name);
+      if (value !== undefined) values.set(read.name, value);
+    }
+  };
+  await readValues(
+    plan.guide.flatMap(({ probe }) => probe ?? []),
+    plan.guide,
+  );
+  // A client that asks a cluster which does not exist yet only times out.
+  const canAsk = ({ node, subject }: GuidedCommands) =>
+    node === subject || node !== plan.founder || hasBegun(view, node);
+  const probes = plan.guide.flatMap((step) =>
+    step.probe === undefined || !canAsk(step)
+      ? []
+      : [{ step, node: step.probe.node, line: formatCommandLine(step.probe, values) }],
+  );
+  const records = nodes.map(({ node }) => ({ node, line: printTypedCommandsLine }));
+  const rules = nodes.map(({ node }) => ({
+    node,
+    line: `iptables -S | grep -E '^-A (INPUT|OUTPUT) .*-j (DROP|REJECT)'`,
+  }));
+  const answers = await askNodes(engine, nodes, [...probes, ...records, ...rules]);
+  const typedCommands = records
+    .flatMap((question) => parseTypedCommands(question.node, answers.get(question) ?? ''))
+    .toSorted((a, b) => a.at - b.at);
+  const passedProbes = new Set<string>();
+  const tokens = new Map<string, IssuedToken>();
+  for (const probe of probes) {
+    const { id, readToken, commands } = probe.step;
+    const output = answers.get(probe);
+    const readIssued = () =>
+      output == null
+        ? null
+        : readToken?.(
+            output,
+            typedCommands.map((one) => one.output),
+          );
+    const token = output === undefined ? earlier?.tokens.get(id) : readIssued();
+    if (token != null && (token.expiresAt ?? Infinity) > view.at) {
+      tokens.set(id, token);
+      const name = commands.findLast(({ capture }) => capture !== undefined)?.capture?.name;
+      if (name !== undefined && token.text !== null) values.set(name, token.text);
+    }
+    const hasPassed = output === undefined ? earlier?.passedProbes.has(id) === true : output !== null;
+    if (readToken === undefined ? hasPassed : tokens.has(id)) passedProbes.add(id);
+  }
+  const openSteps = plan.guide.filter((step) => !isStepDone(step, view, passedProbes));
+  const founderSteps = openSteps.filter(({ subject }) => subject === plan.founder);
+  await readValues(
+    (hasBegun(view, plan.founder) ? openSteps : [...founderSteps, ...openSteps.slice(0, 1)]).flatMap(
+      ({ commands }) => commands,
+    ),
+    openSteps,
+  );
+  const firewallRules = rules.flatMap((question) =>
+    (answers.get(question)?.split('\n') ?? []).map((rule) => ({ node: question.node, rule })),
+  );
+  return { passedProbes, tokens, values, typedCommands, firewallRules };
+}

@@ -1,0 +1,68 @@
+import type { Forming } from '../../../../../shared/model/forming.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { listSubjects, toReference, type Warning } from '../../../../../shared/model/warning.ts';
+import { advise } from '../../../../../shared/verdict/remedy.ts';
+import { buildForming, listOpenSteps } from '../../../forming/forming-view.ts';
+import type { PassContext } from '../pass.ts';
+import { isAboutOpenStep } from '../../../forming/mistakes.ts';
+import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
+
+/**
+ * Adds the next step to a lab that the user forms by hand. A mistake becomes one warning, from which all others about
+ * its node follow, however many databases show it.
+ */
+export function withForming(plainView: LabView, { observers }: Pick<PassContext, 'observers'>): LabView {
+  const { state = null, refusal = null } = observers?.formingWatch ?? {};
+  if (plainView.runId !== null) return plainView;
+  const unchecked =
+    refusal === null
+      ? plainView.unchecked
+      : [...(plainView.unchecked ?? []), { subject: 'the steps of the join', reason: refusal }];
+  const forming = state === null ? null : buildForming(state, plainView);
+  if (state === null || forming === null) return { ...plainView, ...(unchecked && { unchecked }) };
+  const openSteps = listOpenSteps(state, plainView);
+  const hasEverWorked =
+    forming.isAddition || plainView.databases.some(({ leaderlessSince }) => leaderlessSince !== undefined);
+  const isUnfinished = (warning: Warning) =>
+    isAboutOpenStep(warning, openSteps) ||
+    (openSteps.length > 0 &&
+      !hasEverWorked &&
+      warning.node === undefined &&
+      warning.code !== 'database/split' &&
+      isEffectWarning(warning));
+  const view = { ...plainView, warnings: plainView.warnings.filter((warning) => !isUnfinished(warning)) };
+  const { mistake, nodes } = forming;
+  const isWaitedFor = (name: string) => nodes.some(({ node }) => node === name);
+  const isIncomplete = view.nodes.some(
+    (node) => node.state === 'created' || ((node.outside ?? node.unfinished) === true && !isWaitedFor(node.name)),
+  );
+  const formingView = {
+    ...view,
+    forming,
+    state: view.state === 'incomplete' && !isIncomplete ? 'complete' : view.state,
+  } as const;
+  if (mistake === undefined) return formingView;
+  const { node, title, meaning, quote } = mistake;
+  const isSecondCluster = nodes.some((one) => one.node === node && one.state === 'own-cluster');
+  const cause: Warning = {
+    code: isSecondCluster ? 'join/second-cluster' : 'join/failed',
+    message: [`${title}.`, meaning ?? []].flat().join(' '),
+    node,
+    ...adviseWayOut(view.name, forming),
+    ...(quote && { quote }),
+  };
+  const follows = (warning: Warning) =>
+    listSubjects(warning).includes(node) && !/^(?:link|node\/away)/.test(warning.code);
+  const warnings = view.warnings.map((one) => (follows(one) ? { ...one, followsFrom: toReference(cause) } : one));
+  return { ...formingView, warnings: [cause, ...warnings] };
+}
+
+function adviseWayOut(
+  lab: string,
+  { next: { kind, title, node, command } }: Forming,
+): Pick<Warning, 'fix' | 'remedies'> {
+  if (kind === 'repair') return advise(lab, title, { do: 'type', node, command });
+  if (kind === 'reset')
+    return advise(lab, 'Save what you need from it, then replace it', { do: 'replace-member', node, force: true });
+  return advise(lab, 'Go on with the next step, or run all that remain', { do: 'finish', form: true });
+}

@@ -1,0 +1,58 @@
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { pendingMemberRole } from '../../../shared/model/members.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
+import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
+import { nodeCommand } from './commands.ts';
+import type { NodeCommand } from '../steps/step.ts';
+
+/** The setting `form`, which every recipe has. */
+export const formParameter: Parameter = {
+  key: 'form',
+  title: 'Form the cluster',
+  help: 'Otherwise the nodes are only started, and you form the cluster step by step.',
+  type: 'boolean',
+  default: true,
+};
+
+/** Whether a deploy forms the cluster. Labs from before their recipe had the setting `form` were formed. */
+export const shouldFormCluster = ({ settings }: Pick<LabRequest, 'settings'>): boolean =>
+  settings[formParameter.key] !== false;
+
+/**
+ * The marker file of a node that has run all its setup steps. Such a node is never erased by `quorate finish`, and
+ * never offered those steps again.
+ */
+export const memberMarkerFile = '/var/lib/quorate/member';
+
+/** Builds a `GuideStep.probe` from a line for the shell. */
+export const shellProbe = (node: string, line: string): NodeCommand => nodeCommand(node, 'sh', '-c', line);
+
+/** Whether a node is known to have a server of this cluster, even if that server does not work. */
+export const hasOwnServer = ({ kind, foreign, role }: Replica): boolean =>
+  foreign !== true && kind !== 'none' && (role !== null || !['unknown', 'gone', 'frozen'].includes(kind));
+
+/** Whether a node is a member: the product lists it as one, or, if it has no list, one of the node's servers works. */
+export function hasJoined({ members, databases }: LabView, node: string): boolean {
+  const replicas = databases.flatMap((database) => database.replicas).filter((replica) => replica.node === node);
+  if (replicas.some(({ foreign }) => foreign === true)) return false;
+  if (members.length === 0) return replicas.some(isWorking);
+  return members.some((one) => (one.node ?? one.name) === node && one.role !== pendingMemberRole && !one.joining);
+}
+
+/** Whether a server leads, votes, or replicates from its source. */
+export const isWorking = ({ answers, kind, connected, sync }: Replica): boolean =>
+  answers &&
+  (kind === 'standby' ? (sync?.connected ?? connected) === true : ['leader', 'voter', 'active'].includes(kind));
+
+/**
+ * Returns the node on which a database was created, as far as the view shows it, or null if it exists nowhere.
+ * @param presumedNode stays the answer for as long as it has a server, so that an election changes no step
+ */
+export function findFounder(database: DatabaseView | undefined, presumedNode?: string): string | null {
+  const servers = (database?.replicas ?? []).filter(hasOwnServer);
+  const leader = servers.find(({ leads }) => leads === true);
+  const presumed = servers.find(({ node, kind }) => node === presumedNode && ['leader', 'voter'].includes(kind));
+  const unjoined = ['joining', 'standby'];
+  return (presumed ?? leader ?? servers.find(({ kind }) => !unjoined.includes(kind)))?.node ?? null;
+}

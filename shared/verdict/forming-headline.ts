@@ -1,0 +1,52 @@
+import type { DatabaseView } from '../model/database.ts';
+import type { Forming } from '../model/forming.ts';
+import { formatList } from '../text/sentences.ts';
+import { getTally } from './quorum.ts';
+import { isCellHealthy } from './strip-cell.ts';
+import type { Verdict, VerdictInput } from './verdict-types.ts';
+
+/**
+ * Returns the headline of a lab that the user forms by hand: what the cluster is now, then what the next join adds.
+ * Unfinished is grey, not amber. A real fault keeps its headline.
+ */
+export function adjustForForming(lab: VerdictInput, { nodes, next, isAddition }: Forming, verdict: Verdict): Verdict {
+  const list = (state: string) => nodes.filter((one) => one.state === state).map(({ node }) => node);
+  const [members, separate] = [list('member'), list('own-cluster')];
+  const isAnyNodeDown = lab.nodes.some(
+    ({ state, cut, outside }) => (state !== 'running' || cut === true) && outside !== true,
+  );
+  const hasLinkFault = lab.networks?.some(({ links = [] }) => links.length > 0) === true;
+  if (separate.length > 0 && !isAnyNodeDown) {
+    const detail = `${formatList(separate)} ${separate.length === 1 ? 'is' : 'are'} not in the cluster that the meters show`;
+    return { ...verdict, text: 'Two separate clusters', detail, mark: 'warn', background: 'warn' };
+  }
+  const hasLostOperation = lab.databases.some(
+    (one) => one.leaderlessSince !== undefined || getTally(one).state === 'split',
+  );
+  if (isAnyNodeDown || hasLinkFault || hasLostOperation) return verdict;
+  const databaseCells = verdict.databaseCells.map((cell) => ({ ...cell, severityColour: 'none' as const }));
+  const unfinished = { ...verdict, mark: 'todo', background: 'none', databaseCells } as const;
+  if (!isAddition && members.length === 0)
+    return { ...unfinished, text: 'No cluster yet', detail: `Next: ${next.title}` };
+  const canWrite = verdict.mark === 'ok' || verdict.mark === 'warn';
+  if (!canWrite)
+    return isAddition ? verdict : { ...unfinished, text: 'Clients cannot write yet', detail: `Next: ${next.title}` };
+  if (members.length === nodes.length) return verdict;
+  const memberCount =
+    lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).length - nodes.length + members.length;
+  const detail = describeNextJoin(
+    lab.databases,
+    memberCount,
+    nodes.find(({ state }) => state !== 'member')?.node ?? '',
+  );
+  if (verdict.margin > 0) return verdict.databaseCells.every(isCellHealthy) ? { ...verdict, detail } : verdict;
+  if (isAddition) return { ...verdict, detail };
+  return { ...unfinished, text: members.length === 1 ? 'One member, no redundancy' : 'Cannot lose a node yet', detail };
+}
+
+/** Says what one more member adds. Beyond three, products differ in whether they give it a vote. */
+function describeNextJoin(databases: readonly DatabaseView[], memberCount: number, node: string): string {
+  if (!databases.some((database) => getTally(database).votes)) return `${node} adds a copy when it joins`;
+  if (memberCount === 1) return 'The next join adds a member. Surviving a failure takes 3';
+  return memberCount === 2 ? 'With a third member, it can lose any 1 node' : `${node} is not a member yet`;
+}
