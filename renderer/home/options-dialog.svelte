@@ -166,11 +166,11 @@
     field?.closest('.field')?.scrollIntoView({ block: 'nearest' });
   }
 
-  async function deploy(): Promise<void> {
+  async function deploy(request = input): Promise<void> {
     isDeploying = true;
     deployError = null;
     try {
-      await tasks.deploy(input);
+      await tasks.deploy(request);
       onClose();
     } catch (thrown) {
       const failure = toWireError(thrown);
@@ -312,6 +312,13 @@
       </span>
     {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
+    <Button
+      disabled={isDeploying || validationError !== null}
+      title={words.home.stepByStepTooltip(recipe.title)}
+      onclick={() => void deploy({ ...input, settings: { ...input.settings, form: false } })}
+    >
+      {words.home.stepByStep}
+    </Button>
     <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={validationError !== null}>
       {validRequest === null ? words.home.deployButton : words.options.deployNamedLab(validRequest.name)}
     </Button>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import FolderPlus from '@lucide/svelte/icons/folder-plus';
+  import ListOrdered from '@lucide/svelte/icons/list-ordered';
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
   import { listingGroups } from '../../shared/model/recipe.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
@@ -15,6 +16,7 @@
   import Legend from './legend.svelte';
   import { groupRecipes } from './recipe-groups.ts';
   import RecipeRow from './recipe-row.svelte';
+  import type { RequestInput } from '../../shared/model/request.ts';
 
   /** The section of the home page that lists the recipes in columns, ready to be deployed. */
   interface Props {
@@ -41,9 +43,12 @@
   let imageProgressByRecipe = $state.raw<TopicValue<'imageProgress'>>({});
   $effect(() => shell.client.subscribe('imageProgress', {}, (value) => (imageProgressByRecipe = value)));
 
-  async function deploy(recipe: RecipeCard): Promise<void> {
+  /** The recipe that the manual begins with. */
+  const firstRecipe = $derived(groupRecipes(stores.recipes ?? [], '')[0]?.recipes[0]);
+
+  async function deploy(recipe: RecipeCard, settings: RequestInput['settings'] = {}): Promise<void> {
     deployingKind = recipe.kind;
-    await runAndShowError(words.home.deployFailed, () => tasks.deploy({ recipe: recipe.kind }));
+    await runAndShowError(words.home.deployFailed, () => tasks.deploy({ recipe: recipe.kind, settings }));
     deployingKind = null;
   }
 </script>
@@ -51,6 +56,17 @@
 <HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote} isRegion>
   {#snippet actions()}
     {#if hasFilter}<FilterField name={words.home.filterRecipes} bind:value={filterText} />{:else}<Legend />{/if}
+    {#if firstRecipe !== undefined}
+      <Button
+        small
+        icon={ListOrdered}
+        disabled={!shell.canDeploy || deployingKind !== null}
+        title={words.home.stepByStepTooltip(firstRecipe.title)}
+        onclick={() => void deploy(firstRecipe, { form: false })}
+      >
+        {words.home.stepByStep}
+      </Button>
+    {/if}
     <Button
       small
       kind="quiet"

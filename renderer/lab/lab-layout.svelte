@@ -209,7 +209,7 @@
     outline-offset: -2px;
     overflow: hidden auto;
   }
-  .rows .cards > :global([data-region='incident']:not(.open)) {
+  .rows .cards > :global(:is([data-region='incident'], [data-region='forming']):not(.open)) {
     flex: none;
     min-height: 0;
   }

@@ -4,7 +4,6 @@
   import type { BackendClient } from '../../shared/rpc/client.ts';
   import { isChangedByOtherProcess } from '../../shared/verdict/other-process.ts';
   import ChallengePane from '../challenge/pane.svelte';
-  import { isClusterUnformed } from '../lib/members.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Results from '../results/results.svelte';
   import ActionRun from '../run/action-run.svelte';
@@ -21,6 +20,8 @@
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
   import FirstSteps from './first/first-steps.svelte';
+  import FormingCard from './forming/forming-card.svelte';
+  import { FormingTasks } from './forming/forming-tasks.ts';
   import IncidentCard from './incident/incident-card.svelte';
   import IncidentLine from './incident/incident-line.svelte';
   import { setIncident } from './incident/incident-state.svelte.ts';
@@ -45,6 +46,7 @@
   import UploadDialog from './upload/upload-dialog.svelte';
   import { setWriting } from './writing/writing-state.svelte.ts';
   import WritingSwitch from './writing/writing-switch.svelte';
+  import { RemedyRunner } from '../lib/remedies.ts';
 
   /**
    * The lab screen. It creates the lab's state, provides it as context, and assembles the headline strip, the canvas,
@@ -73,6 +75,10 @@
   const services = new LabScreenServices(shell, lab);
   const { dock, actions, drills, tests, nodeTasks, menus, keys, walkthrough, recording, challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
+  const formingTasks = new FormingTasks(shell, lab.name, {
+    typeInto: services.typeInto,
+    applyRemedy: (remedy) => new RemedyRunner(shell).apply(lab.name, remedy),
+  });
   services.origin.createEffects();
   setNetwork(services.network);
   setLinks(services.links);
@@ -104,8 +110,10 @@
   const incident = $derived(
     showsRunOrDrill && !isLabIdle && services.incident.incident?.story === null ? null : services.incident.incident,
   );
+  const forming = $derived(lab.liveView?.forming);
   const hasRightColumn = $derived(
     showsRunOrDrill ||
+      forming !== undefined ||
       services.isSidePanelOpen ||
       (incident !== null && (reservesRightColumn || !services.incident.isFolded)),
   );
@@ -117,8 +125,7 @@
     lab.liveView?.runId === null &&
       !isChangedByOtherProcess(lab.liveView) &&
       !hasPane &&
-      (isClusterUnformed(lab.liveView) ||
-        lab.liveView.state === 'incomplete' ||
+      (lab.liveView.state === 'incomplete' ||
         services.origin.hasPendingFollowUps ||
         lab.recipeNotes.problem !== undefined),
   );
@@ -225,6 +232,7 @@
 {/snippet}
 {#snippet rightColumn()}
   {#if incident !== null}<IncidentCard {incident} />{/if}
+  {#if forming !== undefined}<FormingCard {forming} tasks={formingTasks} />{/if}
   {#if drills.drill !== null}<DrillPanel drill={drills.drill} drillTasks={drills} {nodeTasks} />
   {:else if runId !== null}
     <ActionRun {runId} {lab} onOpenTerminal={services.openShell} isInWalkthrough={walkthrough.view !== null} />

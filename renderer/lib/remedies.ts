@@ -33,7 +33,7 @@ export class RemedyRunner {
     if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringNodesBack(lab, remedy);
     const failedRun = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failedRun !== undefined && !(await this.#releaseFromFailedRun(failedRun))) return;
-    if (remedy.do === 'finish') return this.#finishDeploy(lab, remedy.from);
+    if (remedy.do === 'finish') return this.#finishDeploy(lab, remedy);
     // If the failed run suggested this remedy, the lab's screen also shows why that run was refused.
     const isSuggestedByFailedRun = mentionsRemedy(failedRun?.error?.fix ?? '', lab, remedy);
     const refusal = isSuggestedByFailedRun ? (failedRun?.error?.message ?? '') : '';
@@ -59,8 +59,8 @@ export class RemedyRunner {
     return 'no';
   }
 
-  async #finishDeploy(lab: string, from?: number): Promise<void> {
-    const request = { lab, ...(from === undefined ? {} : { from }) };
+  async #finishDeploy(lab: string, { from, form }: Extract<Remedy, { do: 'finish' }>): Promise<void> {
+    const request = { lab, ...(form && { form }), ...(from === undefined ? {} : { from }) };
     const startedRun = await this.shell.awaitOrShowError(this.shell.callWithRecipeApproval('lab.finish', request));
     if (startedRun === undefined) return;
     this.shell.followRun(lab, startedRun.runId);

@@ -45,6 +45,7 @@ export class Shell {
 
   /** The runs that this page started, by lab. They are shown even while the backend does not list them. */
   readonly #followedRuns = new SvelteMap<string, FollowedRun>();
+  readonly #panelRunIds = new SvelteMap<string, string | null>();
 
   constructor(
     readonly client: BackendConnection,
@@ -72,6 +73,7 @@ export class Shell {
     // The read is untracked. Otherwise `dismissRun` would rerun an effect that calls this method, and the run would be
     // followed again.
     const previous = untrack(() => this.#followedRuns.get(lab));
+    if (untrack(() => this.#panelRunIds.get(lab)) === null) this.#panelRunIds.set(lab, id);
     if (previous?.id !== id || previous.kind !== kind) this.#followedRuns.set(lab, { id, kind });
   }
 
@@ -87,6 +89,19 @@ export class Shell {
   /** Shows the lab again instead of its run, after the user has seen the run finish. */
   dismissRun(lab: string): void {
     this.#followedRuns.delete(lab);
+    this.#panelRunIds.delete(lab);
+  }
+
+  /**
+   * Shows a run beside the canvas of the lab screen, although its kind has a page of its own.
+   * @param id null for the run that is about to start
+   */
+  showRunAsPanel(lab: string, id: string | null): void {
+    this.#panelRunIds.set(lab, id);
+  }
+
+  isRunShownAsPanel(lab: string, id: string): boolean {
+    return this.#panelRunIds.has(lab) && (this.#panelRunIds.get(lab) ?? id) === id;
   }
 
   /**

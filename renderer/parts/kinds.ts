@@ -7,6 +7,7 @@ export type GlyphKind = ReplicaKind;
 /** The kinds of status mark (`mark.svelte`) for headlines and steps. */
 export type MarkKind =
   | 'ok' // A check.
+  | 'next' // An arrow.
   | 'warn' // A triangle.
   | 'danger' // An octagon.
   | 'run' // An arc.

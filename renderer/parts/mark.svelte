@@ -44,7 +44,8 @@
   .danger {
     color: var(--danger);
   }
-  .run {
+  .run,
+  .next {
     color: var(--accent);
   }
   .todo,

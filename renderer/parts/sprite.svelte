@@ -168,6 +168,16 @@
       d="M8 2a6 6 0 1 1 -6 6"
     />
   </symbol>
+  <symbol id="m-next" viewBox="0 0 16 16">
+    <path
+      d="M2 8h11M9 4l4 4-4 4"
+      fill="none"
+      stroke="currentColor"
+      stroke-width="1.75"
+      stroke-linecap="round"
+      stroke-linejoin="round"
+    />
+  </symbol>
   <symbol id="m-todo" viewBox="0 0 16 16"><circle cx="8" cy="8" r="2" fill="currentColor" /></symbol>
   <symbol id="m-stopped" viewBox="0 0 16 16">
     <rect x="3" y="3" width="10" height="10" rx="1.5" fill="none" stroke="currentColor" stroke-width="1.5" />

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { WireError } from '../../shared/errors.ts';
-  import type { RunView } from '../../shared/model/run.ts';
+  import type { RunView, RunKind } from '../../shared/model/run.ts';
   import { findActionResult } from '../lab/actions/result.ts';
   import ExperimentPanel from '../lab/experiment/experiment-panel.svelte';
   import type { LabState } from '../lab/lab-state.svelte.ts';
@@ -11,6 +11,7 @@
   import Mark from '../parts/mark.svelte';
   import Steps from './steps.svelte';
   import { showDoneToast } from './done-toast.ts';
+  import { groupByResult } from './result-groups.ts';
 
   /**
    * The panel beside the canvas that shows a run: the steps of an action, a data load or a restore, or the progress of
@@ -30,6 +31,8 @@
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
   let subscriptionError = $state.raw<WireError | null>(null);
+
+  const joiningKinds: readonly RunKind[] = ['finish', 'add-node', 'remove-node'];
 
   const close = () => shell.dismissRun(lab.name);
 
@@ -55,6 +58,8 @@
    */
   function isOutcomeShownElsewhere(runView: RunView): boolean {
     if (runView.kind === 'restore-snapshot') return true;
+    // A node that is only started, or reset, is followed by the card with its steps.
+    if (joiningKinds.includes(runView.kind) && groupByResult(runView).length === 0) return true;
     return untrack(() => isInWalkthrough) && findActionResult(runView) === null;
   }
 

@@ -9,6 +9,7 @@
   import Mark from '../parts/mark.svelte';
   import RunPage from './run-page.svelte';
   import { showDoneToast } from './done-toast.ts';
+  import { groupByResult } from './result-groups.ts';
 
   /**
    * The page for a lab's route. What it shows depends on the lab's current run:
@@ -36,7 +37,8 @@
   const runId = $derived(shell.findRun(lab)?.id ?? null);
   const currentRunKind = $derived(shell.findRun(lab)?.kind ?? null);
   const alwaysShowsPanel = $derived(
-    currentRunKind === 'action' ||
+    (runId !== null && shell.isRunShownAsPanel(lab, runId)) ||
+      currentRunKind === 'action' ||
       currentRunKind === 'load-data' ||
       currentRunKind === 'prove' ||
       currentRunKind === 'experiment' ||
@@ -80,7 +82,9 @@
       const isOnlyLab = shell.stores.labs?.every(({ name }) => name === lab) === true;
       rememberDeploy(localStorage, lab, isOnlyLab);
     }
-    shell.dismissRun(lab);
+    // A deploy takes only seconds, so its steps stay until the user closes them.
+    if (run.state === 'done' && groupByResult(run).length > 0) shell.showRunAsPanel(lab, run.id);
+    else shell.dismissRun(lab);
     setAsideRunId = null;
     if (run.state === 'done') showDoneToast(shell, run);
   }

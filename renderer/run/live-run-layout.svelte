@@ -15,7 +15,7 @@
     /** E.g. `Step 3 of 11`. */
     deployProgress: string | undefined;
     onOpenShell: (node: string) => void;
-    /** The steps, to the left of the canvas. */
+    /** The steps, where the lab screen has its cards. */
     children: Snippet<[LabState]>;
   }
   let { lab, deployProgress, onOpenShell, children }: Props = $props();
@@ -29,33 +29,41 @@
 
 <Strip {...deployProgress === undefined ? {} : { step: deployProgress }} />
 <main id="main" class="beside" tabindex="-1">
-  {@render children(labState)}
   <div class="canvas" data-region="canvas" tabindex="-1">
     <Canvas {onOpenShell} onMenu={() => undefined} />
   </div>
+  <div class="card">{@render children(labState)}</div>
 </main>
 
 <style>
   .beside {
     display: grid;
-    grid-template-columns: minmax(480px, 660px) minmax(0, 1fr);
+    grid-template-columns: minmax(0, 1fr) 376px;
+    background: var(--sunken);
     min-height: 0;
     outline: none;
   }
   .canvas {
     display: grid;
     position: relative;
-    border-left: 1px solid var(--line);
     min-width: 0;
     min-height: 0;
     outline: none;
   }
-  @media (max-width: 1200px) {
-    .beside {
-      grid-template-columns: minmax(0, 1fr);
-    }
-    .canvas {
-      display: none;
-    }
+  /* The output of commands needs more width than a card has. */
+  .beside:has(:global(.step)) {
+    grid-template-columns: minmax(0, 1fr) min(660px, 60%);
+  }
+  .card {
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+    padding: 12px 12px 12px 7px;
+  }
+  .card > :global(.steps) {
+    overflow: hidden;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-8);
+    box-shadow: var(--e-1);
   }
 </style>

@@ -19,8 +19,10 @@
   import Refusal from './refusal.svelte';
   import { buildCancelRunQuestion } from './questions.ts';
   import { getRunFooter, getStepProgress, isDataReplacingRun, getRunNote, getRunHeading } from './run-text.ts';
+  import Group from './result-group.svelte';
   import StepRow from './step-row.svelte';
   import WaysOut from './ways-out.svelte';
+  import { groupByResult } from './result-groups.ts';
 
   /**
    * The panel with a run's steps: a heading, a progress bar, the list of steps, and the buttons to cancel or leave. It
@@ -61,6 +63,15 @@
       durations.set(durationKey, recipe, nodeCount, run.endedAt - run.startedAt);
   });
 
+  let showsAllCommands = $state(false);
+  const allGroups = $derived(groupByResult(run));
+  /** The run as the product's guide would tell it. Empty if its single steps are shown instead. */
+  const groups = $derived(showsAllCommands ? [] : allGroups);
+  /** Beside the groups, only a step that has stopped the run is shown in full. */
+  const shownSteps = $derived(
+    groups.length === 0 ? run.steps : run.steps.filter(({ state }) => state === 'failed' && run.state !== 'running'),
+  );
+  const commandCount = $derived(run.steps.reduce((sum, { commands }) => sum + commands.length, 0));
   const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.stepNumber - 1]);
   const isCancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
@@ -101,7 +112,8 @@
     const hasMessageAtTop = refusal !== null || loadError !== undefined || Boolean(run.loaded);
     if (hasMessageAtTop) return void stepList?.parentElement?.scrollTo({ top: 0 });
     if (run.state !== 'running' && run.state !== 'failed') return;
-    stepList?.children[stepIndex]?.scrollIntoView({ block: 'nearest' });
+    const current = groups.length === 0 ? stepList?.children[stepIndex] : stepList?.querySelector('[aria-current]');
+    current?.scrollIntoView({ block: 'nearest' });
     // A failed step can be taller than the window, and its buttons matter most.
     if (run.state === 'failed') stepList?.querySelector('.ways-out')?.scrollIntoView({ block: 'nearest' });
   });
@@ -121,6 +133,12 @@
   }
 </script>
 
+{#snippet scriptButton()}
+  {#if onShowScript !== undefined && (canOpenLab || run.state === 'running')}
+    <Button small icon={ScrollText} disabled={!canOpenLab} onclick={onShowScript}>{words.run.asScript}</Button>
+  {/if}
+{/snippet}
+
 <section class="steps" data-region="steps" aria-label={run.title} tabindex="-1">
   <header>
     <div class="row">
@@ -130,9 +148,7 @@
           <RichText isAdvice text={isOnLabScreen ? `${statusHeading} · ${note}` : note} />
         </p>
       </div>
-      {#if onShowScript !== undefined && (canOpenLab || run.state === 'running')}
-        <Button small icon={ScrollText} disabled={!canOpenLab} onclick={onShowScript}>{words.run.asScript}</Button>
-      {/if}
+      {#if allGroups.length === 0}{@render scriptButton()}{/if}
       {#if isPartlyRestored}
         <Button small kind="primary" onclick={() => void new SnapshotTasks(shell).finishRestore(run.lab)}>
           {words.run.finishRestore}
@@ -188,7 +204,8 @@
       </div>
     {/if}
     <ol bind:this={stepList}>
-      {#each run.steps as step (step.id)}
+      {#each groups as group (group.title)}<Group {group} />{/each}
+      {#each shownSteps as step (step.id)}
         {#snippet recoveryButtons()}<WaysOut {run} failedStep={step} {onOpenTerminal} />{/snippet}
         <StepRow
           {run}
@@ -202,7 +219,22 @@
     </ol>
   </div>
   <!-- On the lab screen, the heading already shows the run's title. -->
-  {#if !isOnLabScreen || footer !== run.title}<footer>{footer}</footer>{/if}
+  {#if allGroups.length > 0}
+    <footer class="row">
+      <span class="grow">
+        <Button
+          small
+          kind="quiet"
+          aria-expanded={showsAllCommands}
+          onclick={() => (showsAllCommands = !showsAllCommands)}
+        >
+          {showsAllCommands ? words.run.showResults : words.run.showAllCommands(commandCount)}
+        </Button>
+      </span>
+      {@render scriptButton()}
+    </footer>
+  {/if}
+  {#if footer !== run.title || (!isOnLabScreen && allGroups.length === 0)}<footer>{footer}</footer>{/if}
   <div class="unseen" aria-live="polite">{announcement}</div>
 </section>
 

@@ -15,6 +15,7 @@ import { summariseNodeEntities, type NodeEntitySummary } from './node-entities.t
 import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type FieldTone } from './role.ts';
 import { findNodeWork, nodeWorkPhrases } from '../../../shared/model/node-work.ts';
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
+import { describeCardJoin, type CardJoin } from './join.ts';
 
 /**
  * The state that a node's card (its box on the canvas) shows. The less obvious ones:
@@ -87,6 +88,8 @@ export interface NodeCardModel {
     /** How the time is phrased: `killed 5 s ago`, or `silent for 5 s`. */
     readonly timePhrasing: 'ago' | 'for';
   } | null;
+  /** Set while the node is on its way into a cluster that the user forms by hand. */
+  readonly join: CardJoin | null;
   readonly roles: readonly CardRole[];
   /** A load balancer's routes. Only load balancers have routes, and they have no roles. */
   readonly routes: readonly CardRoute[];
@@ -282,9 +285,13 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): N
   const managementNetwork = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address =
     (node.addresses.find((entry) => entry.network === managementNetwork) ?? node.addresses[0])?.address ?? '';
-  const state = getCardState(view, node, roles);
+  const join = describeCardJoin(view, node.name);
+  const state = join === null ? getCardState(view, node, roles) : join.body === null ? 'running' : 'waiting';
   const fencer = findFencer(view, node.name);
-  const condition = describeCondition(view, node, state, fencer !== undefined);
+  const condition =
+    join === null
+      ? describeCondition(view, node, state, fencer !== undefined)
+      : { label: join.label, since: null, timePhrasing: 'for' as const };
   const exitText = fencer === undefined ? `exit ${String(node.exitCode)}` : `fenced by ${fencer}`;
   const hasExited = state === 'dead' || state === 'stopped';
   const isDown = hasExited || state === 'silent' || state === 'paused';
@@ -299,6 +306,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): N
     virtualAddresses: listVirtualIpAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
     state,
     condition,
+    join,
     roles,
     routes,
     mostUrgentRole: findMostUrgentRole(roles),

@@ -103,7 +103,7 @@
       </Popover.Content>
     </Popover.Portal>
   </Popover.Root>
-  {#if onAddNode !== undefined && lab.recipe?.canResize === true}
+  {#if onAddNode !== undefined && lab.recipe?.canResize === true && lab.liveView?.forming === undefined}
     <Segments name={labWords.lab.addNode}>
       <button title={labWords.lab.addNodeWithShortcut} disabled={!isLabIdle} onclick={onAddNode}>
         <Icon icon={Plus} size={14} />{labWords.lab.addNode}

@@ -1,6 +1,5 @@
 <script lang="ts">
   import { isClusterUnformed } from '../../lib/members.ts';
-  import Unbroken from '../../parts/unbroken.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import BeneathNote from './beneath-note.svelte';
@@ -24,11 +23,6 @@
   const observed = $derived(lab.view?.entities ?? { source: '', observedAt: null, answers: false, entities: [] });
   const isStale = $derived(!observed.answers);
   const hasSource = $derived(observed.source !== '');
-  /**
-   * The product's command that creates a cluster, e.g. `lxd init`, from among the commands that the recipe suggests for
-   * a terminal.
-   */
-  const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
   const isUnformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
   const caption = $derived(
     [
@@ -59,8 +53,6 @@
   <BeneathNote {area}>
     {#if isUnformed}
       <b>{words.unformedTitle}</b>
-      {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.howToFormCluster}
-        <code><Unbroken text={initCommand} /></code>{/if}
     {:else if !hasSource}{words.noSourceYet}
     {:else if observed.observedAt === null}{words.noResponseYet(observed.source)}
     {:else if isStale}{words.sourceUnresponsive(observed.source)}

@@ -8,6 +8,7 @@ function card(name: string, state: NodeCardModel['state'] = 'running'): [string,
   const rest = {
     address: '',
     condition: null,
+    join: null,
     roles: [],
     routes: [],
     mostUrgentRole: null,

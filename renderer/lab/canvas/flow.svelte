@@ -24,6 +24,7 @@
   import ArrowLines from './replication/arrow-lines.svelte';
   import Ring from './sides/ring.svelte';
   import Sides from './sides/sides.svelte';
+  import Tokens from './tokens.svelte';
   import Wires from './wires.svelte';
   import LatencyLabels from './zones/latency-labels.svelte';
   import Zones from './zones/zones.svelte';
@@ -268,6 +269,7 @@
       <Wires />
       <ArrowLines />
       <FaultLines />
+      <Tokens />
       {#if showsClients}{#each clients as client, index (index)}<Client {client} />{/each}{/if}
       {#if logicalLayerView !== null && hasLogicalNetwork(logicalLayerView)}<Logical />{/if}
     </ViewportPortal>

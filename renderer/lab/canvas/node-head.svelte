@@ -41,11 +41,13 @@
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
   const isDown = $derived(card.state === 'dead' || card.state === 'stopped' || card.state === 'paused');
   // A node in the state `waiting` runs, but is not a member. A small card shows that by its icon alone.
-  const hasRoomForCondition = $derived(isFullSize || card.state !== 'waiting');
+  const hasRoomForCondition = $derived(isFullSize || card.state !== 'waiting' || card.join !== null);
   const hasRoomForAddress = $derived(isFullSize && card.virtualAddresses.length === 0);
   // Two conditions are shown in red: that the node has died, and a disk fault, which is the only condition that a node
   // in the state `running` can have.
-  const isConditionSevere = $derived(card.state === 'dead' || card.state === 'running');
+  const isConditionSevere = $derived(
+    card.join === null ? card.state === 'dead' || card.state === 'running' : card.join.state === 'refused',
+  );
 </script>
 
 <header class:whole={isFullSize}>
@@ -56,7 +58,7 @@
   {:else if card.state === 'paused'}<Glyph kind="frozen" size={14} />
   {:else if card.state === 'cut'}<Mark kind="warn" size={14} />
   {:else if card.state === 'silent' || card.state === 'unknown'}<Glyph kind="unknown" size={14} />
-  {:else if card.state === 'waiting'}<Glyph kind="joining" size={14} />
+  {:else if card.state === 'waiting' && card.join === null}<Glyph kind="joining" size={14} />
   {/if}
   <b class="cut" class:off={isDown}>
     {card.name}
@@ -67,7 +69,10 @@
       {name}{#if isFullSize}&nbsp;<code>{address}</code>{/if}
     </span>
   {/each}
-  {#if card.condition !== null && hasRoomForCondition}<span class="incident cut" class:cause={isConditionSevere}>
+  {#if card.condition !== null && hasRoomForCondition}<span
+      class={['incident cut', card.join && `is-${card.join.state}`]}
+      class:cause={isConditionSevere}
+    >
       {isFullSize ? conditionText : card.condition.label}
     </span>
   {:else if hasRoomForAddress}<code class="cut">{card.address}</code>
@@ -112,6 +117,14 @@
     font-size: 12px;
     line-height: 16px;
     flex: 0 100 auto;
+  }
+  .incident:is(.is-token-issued, .is-joining) {
+    color: var(--accent);
+    font-weight: var(--strong);
+  }
+  .incident.is-own-cluster {
+    color: var(--warn);
+    font-weight: var(--strong);
   }
   .incident.cause {
     color: var(--danger);

@@ -12,6 +12,7 @@
   import NodeHead from './node-head.svelte';
   import NodeReplicationPosition from './node-replication-position.svelte';
   import NodeEntityCount from './node-entity-count.svelte';
+  import NodeJoin from './node-join.svelte';
   import NodeMember from './node-member.svelte';
   import NodeRole from './node-role.svelte';
   import NodeRoute from './node-route.svelte';
@@ -93,7 +94,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <article
-  class={['node', form, card.state, fill]}
+  class={['node', form, card.state, fill, card.join && `join-${card.join.state}`]}
   class:selected
   data-node={id}
   aria-label={label}
@@ -116,6 +117,9 @@
       {#if faultNumber !== null}<FaultNumber number={faultNumber} />{/if}<NodeTag {tag} hasRoomForText={false} />
     </span>
     {#if card.entitySummary !== null && lab.layers.logical}<NodeEntityCount entities={card.entitySummary} />{/if}
+  {:else if card.join?.body}
+    <NodeHead {card} {tag} {faultNumber} isFullSize={isFullCard} />
+    <NodeJoin body={card.join.body} hasFailed={card.join.state === 'refused'} isFullSize={isFullCard} />
   {:else}
     <NodeHead {card} {tag} {faultNumber} isFullSize={isFullCard} />
     <div class="roles" class:with-status={card.memberStatus !== null} class:with-position={positionField !== null}>
@@ -259,6 +263,19 @@
     border-style: dashed;
     background: var(--sunken);
     box-shadow: none;
+  }
+  .join-token-issued {
+    border-color: var(--accent);
+  }
+  .join-refused {
+    border-color: var(--danger-line);
+  }
+  .join-own-cluster {
+    border-color: var(--warn-line);
+    background: var(--warn-soft);
+    box-shadow:
+      0 0 0 7px var(--sunken),
+      0 0 0 8px var(--warn-line);
   }
   .paused {
     background: repeating-linear-gradient(90deg, var(--surface) 0 11px, var(--hover) 11px 12px);

@@ -39,6 +39,7 @@ export class FirstStepsState {
       !hasLabEnded &&
       liveView !== null &&
       liveView.databases.length > 0 &&
+      liveView.forming === undefined &&
       !isClusterUnformed(liveView)
     );
   }

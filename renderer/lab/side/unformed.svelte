@@ -2,15 +2,12 @@
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import Unbroken from '../../parts/unbroken.svelte';
 
   // A note in the lab's side panel that no cluster has been formed: the lab was deployed with `form=false`, or its
   // deploy is unfinished.
   const lab = getLab();
   const words = labWords.entities;
   const isUnformedOnPurpose = $derived(lab.view?.state !== 'incomplete');
-  /** The command that creates a cluster, from the commands that the recipe suggests for a node's shell. */
-  const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
 </script>
 
 <div class="unformed" role="note">
@@ -18,8 +15,6 @@
   <p>
     <b>{words.unformedTitle}</b>
     {isUnformedOnPurpose ? words.unformedOnPurpose : words.unformedAfterStoppedDeploy}
-    {#if isUnformedOnPurpose && initCommand !== undefined}{words.howToFormCluster}
-      <code><Unbroken text={initCommand} /></code>.{/if}
   </p>
 </div>
 

@@ -35,7 +35,6 @@ export const entityWords = {
     sourceUnresponsive: (source: string) => `Unknown: ${source} does not respond.`,
     lastKnownAt: (at: number) => `last known at ${formatTimeOfDay(at)}`,
     unformedTitle: 'No node is a member yet.',
-    howToFormCluster: 'To create the cluster, type in the shell of a node:',
     unformedOnPurpose: 'This lab was deployed without a cluster, so that you can create it yourself.',
     unformedAfterStoppedDeploy: 'The deploy stopped before the cluster was formed.',
   },

@@ -17,6 +17,9 @@ export const homeWords = {
     deploy: 'Deploy a cluster',
     deployNote: 'One click starts real nodes in containers on this machine',
     deployButton: 'Deploy',
+    stepByStep: 'Step by step',
+    stepByStepTooltip: (recipe: string) =>
+      `Starts the nodes of ${recipe}, and lets you bootstrap and join them one command at a time`,
     deployButtonLabel: (recipe: string) => `Deploy ${recipe}`,
     options: 'Options…',
     nodeCount: (count: number) => formatCountWithNoun(count, 'node'),
