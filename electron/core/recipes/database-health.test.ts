@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { describeStatusMismatch } from './database-health.ts';
+import { threeNodeLab } from '../../../test/fakes/shared/lab-view.ts';
+import { dqlite } from '../../../test/fakes/shared/replicas.ts';
+import { describeStatusMismatch, refuseRemovalThatLosesQuorum } from './database-health.ts';
 
 const view = (answers: boolean, ...statuses: readonly (string | null)[]): LabView =>
   ({
@@ -32,4 +34,12 @@ describe('missingStatus', () => {
   it('ignores old statuses if the product does not respond', () => {
     expect(describeStatusMismatch(view(false, 'ONLINE', 'ONLINE'), 'ONLINE')).toBe('status of the members unknown');
   });
+});
+
+it('refuses to remove even a member without a vote while there is no quorum', () => {
+  const database = dqlite(['up', 'gone', 'gone', 'up'], false, ['voter', 'voter', 'voter', 'stand-by']);
+  const lab = threeNodeLab([database], {}, { 'node-2': { state: 'stopped' }, 'node-3': { state: 'stopped' } });
+  expect(() => refuseRemovalThatLosesQuorum(lab, 'node-4', ['dqlite'])).toThrow(
+    expect.objectContaining({ fix: expect.stringContaining('Start node-2 first, because a removal needs a quorum') }),
+  );
 });

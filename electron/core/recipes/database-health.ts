@@ -5,6 +5,7 @@ import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../shared/model/quorum.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { getQuorumAfterLeave } from '../../../shared/verdict/resizing.ts';
+import { adviseBringingBack } from '../../../shared/verdict/unavailable-nodes.ts';
 
 /** Describes what is wrong, or returns null if exactly one responding server is the leader. */
 export function checkSingleLeader(database: DatabaseView): string | null {
@@ -92,6 +93,26 @@ export function listRaftServerIds(database: DatabaseView, node: string, scope: '
 }
 
 /**
+ * Names the nodes to start, resume or reconnect so that a database has a quorum again. Null if it has one, has no
+ * elections, or the state of its nodes does not explain the loss.
+ * @param change what needs the quorum, e.g. `a join`
+ */
+export function adviseStartingServers(
+  { name, nodes }: Pick<LabView, 'name' | 'nodes'>,
+  database: DatabaseView,
+  change: string,
+): string | null {
+  const { state, votes, members, voting, needed, answering } = getQuorum(database);
+  if (!votes || (state !== 'lost' && state !== 'unknown')) return null;
+  // While no server responds, neither the voters nor the size of the quorum may be known.
+  const isLost = state === 'lost';
+  const absentNodes = isLost ? members.filter((node) => !voting.includes(node)) : nodes.map((node) => node.name);
+  const purpose = ` first, because ${change} needs a quorum`;
+  const advice = adviseBringingBack(name, nodes, absentNodes, purpose, isLost ? needed - answering : Infinity);
+  return advice !== null && isLost ? `${advice} If the lost voters are gone for good, recover the quorum.` : advice;
+}
+
+/**
  * Refuses to remove a node if it is the lab's only node, or if for one of these databases:
  * - the state is not known yet;
  * - there is no leader or no quorum to commit the removal;
@@ -108,7 +129,11 @@ export function refuseRemovalThatLosesQuorum(view: LabView, node: string, databa
   for (const database of view.databases.filter(({ id }) => databaseIds.includes(id))) {
     const quorum = getQuorum(database);
     refuseIfQuorumUnknown(database, quorum, node);
-    if (!quorum.members.includes(node)) continue;
+    // A member without a vote is listed in the database too, so its removal also needs a quorum.
+    const isNonVotingMember =
+      database.replicas.some((one) => one.node === node && (one.kind === 'standby' || one.kind === 'spare')) ||
+      view.members.some((member) => (member.node ?? member.name) === node);
+    if (!quorum.members.includes(node) && !(isNonVotingMember && quorum.state === 'lost')) continue;
     if (quorum.state === 'no-leader') {
       throw new LabError('input/invalid', `${node} cannot be removed, because ${database.short} has no leader.`, {
         field: 'node',
@@ -122,7 +147,9 @@ export function refuseRemovalThatLosesQuorum(view: LabView, node: string, databa
         `${node} cannot be removed, because ${database.short} has no quorum: ${quorum.answering} of ${quorum.voters} servers ${plural(quorum.answering, 'responds', 'respond')}, ${quorum.needed} are needed.`,
         {
           field: 'node',
-          fix: `Start ${missingVoterCount} more ${plural(missingVoterCount, 'member', 'members')} first. If the others are gone for good, recover the quorum.`,
+          fix:
+            adviseStartingServers(view, database, 'a removal') ??
+            `Start ${missingVoterCount} more ${plural(missingVoterCount, 'member', 'members')} first. If the others are gone for good, recover the quorum.`,
         },
       );
     }
@@ -142,7 +169,17 @@ export function refuseRemovalThatLosesQuorum(view: LabView, node: string, databa
       throw new LabError(
         'input/invalid',
         `Without ${node}, ${database.short} would lose its quorum: ${remainingRespondingVoters} of ${remainingVoters} servers would respond, ${neededVotes} are needed.`,
-        { field: 'node', fix: 'Start the members that do not respond, or remove them first.' },
+        {
+          field: 'node',
+          fix:
+            adviseBringingBack(
+              view.name,
+              view.nodes,
+              quorum.members.filter((name) => name !== node),
+              ' first',
+              neededVotes - remainingRespondingVoters,
+            ) ?? 'Start the members that do not respond, or remove them first.',
+        },
       );
     }
   }

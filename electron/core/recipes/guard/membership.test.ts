@@ -4,11 +4,12 @@ import { withReplicaOverrides } from '../../../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import { byPacemaker, membership, noReplica, threeVoters, twoBackups } from '../../../../test/fakes/shared/states.ts';
 import { assertNodeCanJoin, explainLeaveRefusal, explainJoinRefusal, explainWhyNodeIsNeeded } from './membership.ts';
+import { threeNodeLab } from '../../../../test/fakes/shared/lab-view.ts';
 
 const unformed = withReplicaOverrides(cluster(['up']), { 'node-1': noReplica });
 
 it('lets a node join if each database works, or has not formed yet', () => {
-  const view = { databases: [cluster(['up', 'up', 'silent']), twoBackups(), unformed] };
+  const view = threeNodeLab([cluster(['up', 'up', 'silent']), twoBackups(), unformed]);
   expect(explainJoinRefusal(view)).toBeNull();
   expect(() => assertNodeCanJoin(view)).not.toThrow();
 });
@@ -26,12 +27,21 @@ it.for<[string, string, DatabaseView]>([
   ['has no quorum: 1 of 3 voters works, 2 are needed', 'recover the quorum', cluster(['up', 'silent', 'silent'])],
   ['has no quorum: 2 of 4 voters work, 3 are needed', 'Start or repair', cluster(['up', 'up', 'silent', 'silent'])],
 ])('refuses a join if a database %s: %s', ([why, advice, database]) => {
-  const view = { databases: [membership(), database] };
+  const view = threeNodeLab([membership(), database]);
   const message = `No node can join, because OVN NB ${why}.`;
   expect(explainJoinRefusal(view)).toBe(`OVN NB ${why}`);
   expect(() => assertNodeCanJoin(view)).toThrow(
     expect.objectContaining({ code: 'input/invalid', field: 'node', message, fix: expect.stringContaining(advice) }),
   );
+});
+
+it.for([
+  [{ state: 'stopped' }, 'Start node-2 first, because a join needs a quorum: `quorate start lab node-2`.'],
+  [{ state: 'paused' }, 'Resume node-2 first, because a join needs a quorum: `quorate resume lab node-2`.'],
+  [{ cut: true }, 'Reconnect node-2 first, because a join needs a quorum: `quorate reconnect lab node-2`.'],
+] as const)('names only as many nodes as the quorum needs: %o', ([fault, advice]) => {
+  const view = threeNodeLab([cluster(['up', 'silent', 'silent'])], {}, { 'node-2': fault, 'node-3': fault });
+  expect(() => assertNodeCanJoin(view)).toThrow(expect.objectContaining({ fix: expect.stringContaining(advice) }));
 });
 
 const vote = 'node-2 is kept, because OVN NB has no quorum without its vote';

@@ -7,6 +7,7 @@ import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { findReplica } from '../manual-promotion.ts';
 import { getQuorumAfterLeave } from '../../../../shared/verdict/resizing.ts';
+import { adviseStartingServers } from '../database-health.ts';
 
 /** Lists the databases that exist on at least one node. */
 const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
@@ -16,14 +17,14 @@ const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
  * Checks that the cluster can accept a new node. Every recipe runs this before a join.
  * @throws LabError 'input/invalid' unless each database has a quorum or one primary
  */
-export function assertNodeCanJoin(view: Pick<LabView, 'databases'>): void {
+export function assertNodeCanJoin(view: Pick<LabView, 'name' | 'nodes' | 'databases'>): void {
   for (const database of listFormedDatabases(view)) {
     const obstacle = findJoinObstacle(database);
     if (obstacle === null) continue;
     const [why, fix] = obstacle;
     throw new LabError('input/invalid', `No node can join, because ${database.short} ${why}.`, {
       field: 'node',
-      fix,
+      fix: adviseStartingServers(view, database, 'a join') ?? fix,
     });
   }
 }
