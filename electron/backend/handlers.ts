@@ -43,6 +43,7 @@ import type { Terminals } from '../features/terminals/terminals.ts';
 import type { Walkthroughs } from '../features/walkthroughs/walkthroughs.ts';
 import { resolveLabNodeNames } from '../core/labs/resolve-node-names.ts';
 import { waitForAll } from '../lib/wait-for-all.ts';
+import { forecastAddition, forecastRemoval } from '../core/runs/forecast-resize.ts';
 
 /** How long `lab.inspect` waits for unresponsive sources. */
 const inspectTimeoutMs = 10_000;
@@ -215,6 +216,10 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'member.add': ({ lab, zone, stepByStep }) => runs.addMember(lab, zone, stepByStep),
       'member.replace': ({ lab, node, force, stepByStep }) => runs.replaceMember(lab, node, force ?? false, stepByStep),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
+      'member.previewAdd': ({ lab, zone }) =>
+        runs.preview(lab, (_planner, labDeps) => forecastAddition(labDeps, lab, zone)),
+      'member.previewRemove': ({ lab, node, force = false }) =>
+        runs.preview(lab, (planner, labDeps) => forecastRemoval(labDeps, planner, lab, { node, force })),
       // An upgrade of all nodes runs as a trial. For any other action, `upgradeAll` returns null.
       'lab.action': async ({ lab, ...request }) =>
         (await trials.upgradeAll(lab, request)) ?? runs.startAction(lab, request),

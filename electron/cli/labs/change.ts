@@ -16,6 +16,7 @@ import { resolveNodeArgument, resolveTargetArguments } from '../nodes/find-node.
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 import { listTargetNodes } from '../../../shared/verdict/targets.ts';
 import { labelKeys } from '../../engines/labels.ts';
+import { listForecastSentences, type ResizeForecast } from '../../../shared/model/resize-forecast.ts';
 
 /** The result that is printed for a node after each node action. */
 const resultTexts: Readonly<Record<NodeAction, string>> = {
@@ -102,6 +103,15 @@ function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown
   return new LabError(error.code, error.message, { field: 'node', fix: fix.trim() });
 }
 
+/** Prints what adding or removing a node will change. If that fails, the change itself reports why it is refused. */
+async function printForecast(cli: CliContext, forecast: Promise<ResizeForecast>): Promise<void> {
+  try {
+    for (const sentence of listForecastSentences(await forecast)) printNote(cli, sentence);
+  } catch (thrown) {
+    if (toWireError(thrown).code === 'cancelled') throw thrown;
+  }
+}
+
 /** Runs `quorate member add`: adds a node to the lab's cluster with the product's own commands. */
 export async function addMember(
   cli: CliContext,
@@ -109,12 +119,11 @@ export async function addMember(
   options: ApprovalOptions & { readonly keep?: true; readonly zone?: string; readonly stepByStep?: true },
 ): Promise<void> {
   await requireEngine(cli);
-  const request = {
-    lab,
-    stepByStep: options.stepByStep,
-    ...(options.zone === undefined ? {} : { zone: options.zone }),
-  };
-  const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', request));
+  const request = { lab, ...(options.zone === undefined ? {} : { zone: options.zone }) };
+  await printForecast(cli, cli.client.call('member.previewAdd', request, cli.signal));
+  const { runId, node } = await withApproval(cli, options, () =>
+    cli.client.call('member.add', { ...request, stepByStep: options.stepByStep }),
+  );
   await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: false });
   const zone = (await cli.engine.list(lab)).nodes.find((one) => one.node === node)?.labels[labelKeys.zone];
   if (options.stepByStep) return printWaitingNode(cli, lab, node);
@@ -133,8 +142,10 @@ export async function removeMember(
 ): Promise<void> {
   await requireEngine(cli);
   const node = await resolveNodeArgument(cli, lab, nodeArg);
+  const request = { lab, node, force: options.force === true };
+  await printForecast(cli, cli.client.call('member.previewRemove', request, cli.signal));
   await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
-  const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
+  const { runId } = await cli.client.call('member.remove', request);
   await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
 }

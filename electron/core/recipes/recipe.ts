@@ -21,6 +21,7 @@ import type { StoredMembershipReader } from './stored-membership.ts';
 import type { DiskSpec } from './disk.ts';
 import type { ProductTimer } from './timers.ts';
 import type { ProductVersions } from './versions.ts';
+import type { RoleRules } from '../../../shared/verdict/resized-lab.ts';
 
 /**
  * Everything that Quorate knows about one kind of lab: how to deploy, change, observe and test it. `define-recipe.ts`
@@ -63,6 +64,11 @@ export interface Recipe {
   planDeploy(lab: LabContext): readonly Step[];
   planAddMember(lab: LabContext & JoinRequest): readonly Step[];
   planRemoveMember(lab: LabContext & RemovalRequest): readonly Step[];
+  /**
+   * Returns how the product gives out roles when a node joins or leaves, for the forecast. Only needed if a new node
+   * does not simply become a voter or a standby of every database.
+   */
+  getRoleRules?(lab: LabContext): RoleRules;
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
   /** How the test clients of drills write to the product. A recipe without this has no drills. */

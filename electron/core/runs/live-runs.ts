@@ -263,6 +263,13 @@ export class LiveRuns {
     return unlock === null;
   }
 
+  /** Lets `read` plan a change without running it, e.g. for a forecast. @throws LabError 'lab/busy' */
+  async preview<T>(lab: string, read: (planner: RunPlanner, deps: RunsDeps) => Promise<T>): Promise<T> {
+    this.refuseBusy(lab);
+    const deps = await this.getLabDeps(lab);
+    return read(new RunPlanner(deps, this.subnets), deps);
+  }
+
   /** Refuses if the lab is busy. @throws LabError 'lab/busy' while a run of this backend changes the lab */
   refuseBusy(lab: string): void {
     const busyRun = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);

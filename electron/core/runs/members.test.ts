@@ -6,6 +6,7 @@ import { parseTestRecipeFile, buildRaftStatus, StatusLab } from '../../../test/f
 import { OpenChanges } from './recovery/open-changes.ts';
 import { Runs } from './runs.ts';
 import { labelKeys } from '../../engines/labels.ts';
+import { forecastAddition, forecastRemoval } from './forecast-resize.ts';
 
 const file = parseTestRecipeFile(`databases: { raft: { kind: majority, status: raft } }
 join: [{ title: Check, on: leader, check: true, run: check }, { title: Join, run: join }, { title: Tune, run: tune }]
@@ -77,6 +78,27 @@ async function cluster(size: number, ...killed: readonly number[]) {
       done(runs.startAction('a', { action: 'recover-quorum', node: 'node-1', settings: { force } })),
   };
 }
+
+describe('a forecast', () => {
+  it('covers a recipe folder that says nothing about roles, and creates nothing', async () => {
+    const { runs, nodes } = await cluster(2);
+    expect(await runs.preview('a', (_planner, deps) => forecastAddition(deps, 'a'))).toMatchObject({
+      node: 'node-3',
+      databases: [{ id: 'raft', role: 'voter', voters: 3 }],
+      margin: 1,
+    });
+    expect(await nodes()).toHaveLength(2);
+  });
+
+  it('is refused like its change, and says what to start', async () => {
+    const { runs } = await cluster(3, 2, 3);
+    const refusal = { code: 'input/invalid', fix: expect.stringContaining('`quorate start a node-2`') };
+    await expect(runs.preview('a', (_planner, deps) => forecastAddition(deps, 'a'))).rejects.toMatchObject(refusal);
+    await expect(
+      runs.preview('a', (planner, deps) => forecastRemoval(deps, planner, 'a', { node: 'node-3', force: false })),
+    ).rejects.toMatchObject(refusal);
+  });
+});
 
 describe('member add', () => {
   it('is refused without a quorum', async () => {

@@ -7,6 +7,7 @@ import type { Challenges } from './challenges.ts';
 import { concealLabSummary, concealLabView } from './concealed-lab.ts';
 import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
 import { resolveTargets } from '../../../shared/verdict/targets.ts';
+import { emptyResizeForecast, type ResizeForecast } from '../../../shared/model/resize-forecast.ts';
 
 /**
  * Wraps the RPC handlers for the app and the command line, so that they do not reveal the trouble of a running
@@ -52,6 +53,11 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
       await challenges.storeTypedCommands(input.lab);
       return call(input, signal);
     };
+  /** Wraps a call whose forecast or refusal would reveal the lab's state. */
+  const withoutForecastWhileConcealed =
+    <I extends { readonly lab: string }>(call: Call<I, ResizeForecast>): Call<I, ResizeForecast> =>
+    async (input, signal) =>
+      challenges.isConcealed(input.lab) ? emptyResizeForecast : call(input, signal);
   return {
     'lab.inspect': async (input, signal) => concealIfNeeded(challenges, await calls['lab.inspect'](input, signal)),
     'lab.past': async (input, signal) => {
@@ -87,6 +93,8 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
     'writing.start': refuseWhileConcealed(calls['writing.start']),
     'walkthrough.start': refuseWhileConcealed(calls['walkthrough.start']),
     'walkthrough.record': refuseWhileConcealed(calls['walkthrough.record']),
+    'member.previewAdd': withoutForecastWhileConcealed(calls['member.previewAdd']),
+    'member.previewRemove': withoutForecastWhileConcealed(calls['member.previewRemove']),
     'member.remove': afterStoringCommands(calls['member.remove']),
     'member.replace': afterStoringCommands(calls['member.replace']),
     'snapshot.restore': afterStoringCommands(calls['snapshot.restore']),

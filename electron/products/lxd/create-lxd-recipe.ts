@@ -24,6 +24,7 @@ import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { buildLxdSolutions } from './troubles/solutions.ts';
 import { createDqliteMembershipReader } from './replicas/stored-membership.ts';
 import { describeLxdAccess } from './client-access.ts';
+import { getLxdRoleRules } from './role-rules.ts';
 
 /** Creates the recipe for LXD or Incus. Both use the same plans; `dialect` supplies the names and paths that differ. */
 export function createLxdRecipe(dialect: LxdDialect): Recipe {
@@ -54,6 +55,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     planDeploy: (lab) => planLxdDeployment(getLabDialect(dialect, lab), lab),
     planAddMember: (lab) => planLxdMemberAddition(getLabDialect(dialect, lab), lab),
     planRemoveMember: (lab) => planLxdMemberRemoval(getLabDialect(dialect, lab), lab),
+    getRoleRules: getLxdRoleRules,
     actions: lxdActions(dialect),
     canary: {
       database: 'dqlite',

@@ -108,6 +108,8 @@ export const openattic = defineRecipe({
   networks: () => postgresNetworks,
   planDeploy: planOpenatticDeployment,
   listDatabasesStartingAsPrimary,
+  // A new host uses the shared database, and has no server of its own.
+  getRoleRules: () => ({ [database.id]: { getsServer: () => false } }),
   planAddMember: planOpenatticHostAddition,
   planRemoveMember: planOpenatticHostRemoval,
   buildIdleWaitCommand: waitForExitCommand('oaconfig', 90),

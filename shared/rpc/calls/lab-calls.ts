@@ -8,6 +8,7 @@ import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../
 import type { NodeCommandTemplates } from '../../node-command-templates.ts';
 import { labNameInput, runIdInput, labAndForceFields } from '../names.ts';
 import type { ResolvedTarget } from '../../verdict/targets.ts';
+import type { ResizeForecast } from '../../model/resize-forecast.ts';
 
 const memberRemovalInput = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
 const actionInput = v.strictObject({
@@ -98,6 +99,10 @@ export const labCalls = {
   'member.add': v.strictObject({ lab: v.string(), zone: v.optional(v.string()), stepByStep: v.optional(v.boolean()) }),
   'member.remove': memberRemovalInput,
   'member.replace': v.strictObject({ ...memberRemovalInput.entries, stepByStep: v.optional(v.boolean()) }),
+  /** Forecasts `member.add`, and changes nothing. If the addition would be refused, throws that refusal. */
+  'member.previewAdd': v.strictObject({ lab: v.string(), zone: v.optional(v.string()) }),
+  /** Forecasts `member.remove`, and changes nothing. If the removal would be refused, throws that refusal. */
+  'member.previewRemove': memberRemovalInput,
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
   'lab.action': actionInput,
   /**
@@ -149,6 +154,8 @@ export interface LabOutputs {
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
   'member.replace': { readonly runId: string };
+  'member.previewAdd': ResizeForecast;
+  'member.previewRemove': ResizeForecast;
   'lab.action': { readonly runId: string };
   'action.caution': { readonly caution: string | null };
   /** The ids of actions in `RecipeInfo.actions`. */

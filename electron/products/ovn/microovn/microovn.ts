@@ -45,6 +45,7 @@ import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { microovnSolutions } from '../solutions/microovn.ts';
 import { describeOvnAccess } from '../client-access.ts';
+import { microovnRoleRules } from './role-rules.ts';
 
 /** Unlike plain OVN, MicroOVN creates a database file that is missing. */
 const ovnTraits = { ...ovsdbRaft.traits, forecast: { ...ovsdbRaft.traits.forecast, afterWipe: 'new-server' } } as const;
@@ -243,6 +244,7 @@ export const microovn = defineRecipe({
   planDeploy: planMicroovnDeploy,
   planAddMember: planMicroovnAddMember,
   planRemoveMember: planMicroovnRemoveMember,
+  getRoleRules: () => microovnRoleRules,
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
   buildIdleWaitCommand: waitForExitCommand('microovn', 90),
   actions: [addWorkloadAction('microovn.'), restoreChassisAction('microovn.'), microovnRecoverAction],

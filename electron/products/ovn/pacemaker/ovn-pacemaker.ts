@@ -35,6 +35,7 @@ import { chassisFollowsScript } from '../solutions/common.ts';
 import { pacemakerSolutions } from '../solutions/pacemaker.ts';
 import { watchPacemakerLab } from './watch-lab.ts';
 import { describeOvnAccess } from '../client-access.ts';
+import { getMajority } from '../../../../shared/verdict/votes.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
@@ -131,6 +132,10 @@ export const ovnPacemaker = defineRecipe({
   check: (request) => void parsePacemakerSettings(request),
   networks: () => ovnNetworks,
   planDeploy: planPacemakerDeploy,
+  // pcs sets `two_node` whenever two nodes are left, so that each has a quorum alone (votequorum(5)).
+  getRoleRules: () => ({
+    [corosyncMembership.id]: { getQuorumSize: (voters) => (voters === 2 ? 1 : getMajority(voters)) },
+  }),
   planAddMember: planPacemakerAddNode,
   planRemoveMember: planPacemakerRemoveNode,
   // Waits for any `pcs` that a killed Quorate process left running in a node. 180 s is the timeout for pcs to set up a

@@ -134,6 +134,10 @@ export const ovnRaft = defineRecipe({
   networks: () => ovnNetworks,
   check: checkDatapath,
   planDeploy: planOvnRaftDeploy,
+  getRoleRules: ({ request }) => {
+    const rule = { getsServer: (node: string) => hasRaftServers(request, node) };
+    return { nb: rule, sb: rule };
+  },
   planAddMember: planOvnRaftAddNode,
   planRemoveMember: planOvnRaftRemoveNode,
   actions: [
