@@ -153,7 +153,7 @@ export function buildLabPaletteActions(
             title: words.addNode,
             group: view.name,
             keyboardShortcuts: formatShortcut('lab', 'addNode'),
-            run: () => void nodeTasks.addMember(),
+            run: () => nodeTasks.addMember(),
           },
         ]
       : [];

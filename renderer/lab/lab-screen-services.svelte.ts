@@ -115,7 +115,7 @@ export class LabScreenServices {
     });
     this.keys = new LabKeys(lab, this.dock, {
       openBreakMenu: this.breaks.open,
-      addNode: () => void this.nodeTasks.askToAddMember(),
+      addNode: () => this.nodeTasks.addMember(),
     });
   }
 

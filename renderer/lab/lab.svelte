@@ -218,7 +218,7 @@
 {#snippet canvas(minHeight: number)}
   <Stage
     {minHeight}
-    onAddNode={() => void nodeTasks.addMember()}
+    onAddNode={() => nodeTasks.addMember()}
     onOpenShell={services.openShell}
     onOpenNodeMenu={(node, at) => menus.openNodeMenu(node, at)}
   >

@@ -8,6 +8,7 @@ import { keyWords } from './words/keys.ts';
 import { labFileWords } from './words/lab-files.ts';
 import { pageWords } from './words/page.ts';
 import { recipeWords } from './words/recipes.ts';
+import { resizeWords } from './words/resize.ts';
 import { runWords } from './words/run.ts';
 import { snapshotWords } from './words/snapshots.ts';
 import { walkthroughWords } from './words/walkthrough.ts';
@@ -62,6 +63,7 @@ export const words = {
   ...homeWords,
   ...documentWords,
   ...recipeWords,
+  ...resizeWords,
   ...runWords,
   ...snapshotWords,
   ...dataWords,

@@ -1,11 +1,10 @@
 import { buildQuorumRequirement } from './database-requirements.ts';
 import type { Tally } from '../model/quorum.ts';
-import { computeMargin, listObstacles } from './write-requirements.ts';
+import { listObstacles } from './write-requirements.ts';
 import { getMajority } from './votes.ts';
 
-/** Stand-ins for names that do not affect the results. */
+/** A stand-in for a name that does not affect the results. */
 const anyDatabaseName = '';
-const joiningNodeName = '(new)';
 
 /** Whether enough voters remain after `lostNodes` fail. Clients may still be unable to write for other reasons. */
 export const keepsQuorum = (
@@ -13,19 +12,13 @@ export const keepsQuorum = (
   lostNodes: readonly string[],
 ): boolean => listObstacles([buildQuorumRequirement(anyDatabaseName, tally)], lostNodes).length === 0;
 
-/** The quorum of a database after a member has joined or left. */
+/** The quorum of a database after a member has left. */
 export interface ResizedQuorum {
   readonly voters: number;
   readonly needed: number;
   readonly workingVoterCount: number;
   readonly hasQuorum: boolean;
-  /** The number of voters that can fail without losing the quorum. */
-  readonly margin: number;
 }
-
-/** Computes the quorum after one more working voter has joined. */
-export const getQuorumAfterJoin = ({ voters: voterCount, voting: workingVoterNodes }: Tally): ResizedQuorum =>
-  computeResizedQuorum(voterCount + 1, [...workingVoterNodes, joiningNodeName]);
 
 /**
  * Computes the quorum after a node has left. If the node's server was recreated, the old server is still listed as a
@@ -42,12 +35,10 @@ export function getQuorumAfterLeave(tally: Tally, node: string): ResizedQuorum {
 
 function computeResizedQuorum(voterCount: number, workingVoterNodes: readonly string[]): ResizedQuorum {
   const tally = { voters: voterCount, voting: workingVoterNodes, needed: getMajority(voterCount) };
-  const canLose = computeMargin([buildQuorumRequirement(anyDatabaseName, tally)]);
   return {
     voters: voterCount,
     needed: tally.needed,
     workingVoterCount: workingVoterNodes.length,
     hasQuorum: keepsQuorum(tally, []),
-    margin: canLose,
   };
 }

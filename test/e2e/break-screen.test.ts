@@ -29,7 +29,7 @@ const commands = [
   'grep -b cut lab \t ',
 ];
 for (const command of commands)
-  test(`typing ${JSON.stringify(command)} on the canvas sends no request`, async ({ page }) => {
+  test(`typing ${JSON.stringify(command)} on the canvas changes nothing`, async ({ page }) => {
     const server = await openScreen(page);
     await nodeOn(page, node).focus();
     await page.keyboard.press('Space');
@@ -38,7 +38,8 @@ for (const command of commands)
     await page.keyboard.type(command, { delay: 80 });
     await page.keyboard.press('Escape');
     await expect(page.getByRole('dialog')).toHaveCount(0);
-    expect(server.calls.slice(before)).toEqual([]);
+    // The dialog of Add node asks for its forecast, which changes nothing.
+    expect(server.calls.slice(before).filter(({ name }) => name !== 'member.previewAdd')).toEqual([]);
   });
 
 test('the Break menu has a forecast in each row, and each confirmation starts on the safe button', async ({ page }) => {

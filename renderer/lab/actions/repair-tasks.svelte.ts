@@ -116,8 +116,8 @@ export class RepairTasks {
         await this.shell.awaitOrShowError(actions.start(action, remedy.node ?? null, {}));
       else actions.openDialog(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#typeCommand(remedy.command, remedy.node);
-    else if (remedy.do === 'add-member') await nodeTasks.askToAddMember();
-    else if (remedy.do === 'remove-member') await nodeTasks.removeMember(remedy.node, remedy.force);
+    else if (remedy.do === 'add-member') nodeTasks.addMember();
+    else if (remedy.do === 'remove-member') nodeTasks.removeMember(remedy.node, remedy.force);
     else if (remedy.do === 'replace-member') await nodeTasks.replaceMember(remedy.node, remedy.force);
     else if ('nodes' in remedy) for (const node of remedy.nodes) await nodeTasks.runAction(node, remedy.do);
   }

@@ -4,7 +4,7 @@ import type { Replica, ReplicaKind } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { describeFault } from './fault-forecast.ts';
-import { listNodeActions, forecastNodeLoss, describeMemberRemoval } from './forecast.ts';
+import { listNodeActions, forecastNodeLoss } from './forecast.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { dqlite } from '../../../test/fakes/shared/traits.ts';
 
@@ -114,29 +114,6 @@ it('provides the text of confirmations', () => {
   expect(describeFault(view(database('OVN NB', 'leader', 'none')), { kind: 'kill', nodes: ['node-2'] })).toBe(
     'No database loses a vote.',
   );
-  expect(describeMemberRemoval(three, 'node-3')).toBe(
-    'OVN NB and OVN SB shrink from 3 voters to 2 and can then lose 0.',
-  );
-  expect(describeMemberRemoval(view(database('OVN NB', 'leader', 'voter', 'voter', 'voter', 'voter')), 'node-5')).toBe(
-    'OVN NB shrinks from 5 voters to 4 and can then lose 1.',
-  );
-});
-
-it('bases the forecast of a removal on the voters that respond', () => {
-  const after = (node: string, ...kinds: ReplicaKind[]) =>
-    describeMemberRemoval(view(database('OVN NB', ...kinds)), node);
-  expect(after('node-5', 'leader', 'voter', 'voter', 'gone', 'voter')).toBe(
-    'OVN NB shrinks from 5 voters to 4 and can then lose 0.',
-  );
-  expect(after('node-4', 'leader', 'voter', 'voter', 'gone')).toBe(
-    'OVN NB shrinks from 4 voters to 3 and can then lose 1.',
-  );
-  expect(after('node-2', 'leader', 'voter', 'gone')).toBe(
-    'OVN NB loses quorum: writes stop until a majority responds again.',
-  );
-  expect(after('node-1', 'leader', 'none')).toBe('node-1 is the only voter of OVN NB.');
-  expect(after('node-1', 'unknown', 'unknown')).toBe('No response yet from OVN NB.');
-  expect(after('node-1', 'none', 'none')).toBe('No database counts its vote.');
 });
 
 it('offers what the state of the node allows', () => {

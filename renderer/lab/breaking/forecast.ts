@@ -7,10 +7,8 @@ import { listFailoverReadyNodes } from '../../../shared/verdict/activity.ts';
 import { listWriteRequirements } from '../../../shared/verdict/can-write.ts';
 import { losesLeader, listRemainingVoters } from '../../../shared/verdict/link-requirements.ts';
 import { listObstacles, type ObstacleCause, type WriteObstacle } from '../../../shared/verdict/write-requirements.ts';
-import { getQuorumAfterJoin, getQuorumAfterLeave } from '../../../shared/verdict/resizing.ts';
 import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
-import { nodeLimits } from '../../../shared/model/request.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import { labWords } from '../words.ts';
 import type { DisruptiveAction } from './disruptive-action.ts';
@@ -259,87 +257,4 @@ export function describeUnknownState(view: LabView): string | null {
     ({ cause }) => cause === 'unknown',
   );
   return obstacle === undefined ? null : words.noForecast(obstacle.why);
-}
-
-/**
- * Describes the effect of adding a node on the databases, e.g. `OVN NB and OVN SB grow from 3 voters to 4 and can then
- * lose 1.`
- */
-export function describeNodeAddition(view: LabView): string {
-  const { databases, members, recipeTitle } = view;
-  // If only some members get a vote or a replica, the product or the recipe decides which, so no numbers can be
-  // predicted.
-  const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
-  if (productAssignsVotes) return `${words.addExplanation} ${words.productDecidesVote(recipeTitle)}`;
-  const databasesWithoutVotes = databases.filter((database) => !hasElections(database));
-  // A new node is taken to get no replica in two cases. In the first, the product keeps its own list of `members`, and
-  // they share a database without elections. In the second, all databases have elections, and the lab already has as
-  // many nodes as most recipes allow.
-  const doMembersShareDatabase = members.length > 0 && databasesWithoutVotes.length === databases.length;
-  const isAtUsualMaximum = view.nodes.length >= nodeLimits.usualMax && databasesWithoutVotes.length === 0;
-  if (doMembersShareDatabase || isAtUsualMaximum) return `${words.addExplanation} ${words.getsNoReplica}`;
-  const quorumDatabases = databases.filter(hasElections);
-  const firstQuorum = quorumDatabases[0] === undefined ? null : getQuorum(quorumDatabases[0]);
-  const listShortNames = (selectedDatabases: readonly DatabaseView[]) => selectedDatabases.map(({ short }) => short);
-  return [
-    words.addExplanation,
-    ...(firstQuorum === null || firstQuorum.voters === 0
-      ? []
-      : [
-          words.quorumGrows(
-            listShortNames(quorumDatabases),
-            firstQuorum.voters,
-            getQuorumAfterJoin(firstQuorum).margin,
-          ),
-        ]),
-    ...(databasesWithoutVotes[0] === undefined
-      ? []
-      : [
-          words.becomesStandby(
-            listShortNames(databasesWithoutVotes),
-            getRolePhrases(databasesWithoutVotes[0]).backupNoun,
-          ),
-        ]),
-  ].join(' ');
-}
-
-/**
- * Describes the effect of removing a member on the quorums, e.g. `OVN NB and OVN SB shrink from 3 voters to 2 and can
- * then lose 0.` Unresponsive voters count as lost.
- */
-export function describeMemberRemoval(view: LabView, node: string): string {
-  // Databases with the same `outcomeKey` share one sentence.
-  const affectedDatabases = view.databases.flatMap((database) => {
-    const quorum = getQuorum(database);
-    const { state, members, voters, votes: usesQuorum } = quorum;
-    // An unknown state matters only if a replica is unresponsive: before the cluster has formed, every node responds
-    // and none votes.
-    const isUnresponsive = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
-    const mayHaveNodeAsMember = members.includes(node) || isUnresponsive;
-    if (!usesQuorum || !mayHaveNodeAsMember) return [];
-    const quorumAfter = getQuorumAfterLeave(quorum, node);
-    return [
-      {
-        short: database.short,
-        outcomeKey: [voters, quorumAfter.voters, quorumAfter.hasQuorum, quorumAfter.margin].join(' '),
-        voters,
-        quorumAfter,
-      },
-    ];
-  });
-  if (affectedDatabases.length === 0) return words.voteNotCounted;
-  const distinctOutcomes = [...new Map(affectedDatabases.map((database) => [database.outcomeKey, database])).values()];
-  return distinctOutcomes
-    .map(({ outcomeKey, voters, quorumAfter }) => {
-      const names = affectedDatabases
-        .filter((database) => database.outcomeKey === outcomeKey)
-        .map((database) => database.short);
-      // The count of voters is 0 while the state of the database is unknown.
-      if (voters === 0) return words.noResponseYet(names);
-      if (quorumAfter.voters === 0) return words.onlyVoter(node, names);
-      return quorumAfter.hasQuorum
-        ? words.quorumShrinks(names, voters, quorumAfter.voters, quorumAfter.margin)
-        : words.endsQuorum(names);
-    })
-    .join(' ');
 }

@@ -29,7 +29,7 @@ import type { RepairOption } from '../actions/repair.ts';
 import { captureWords } from '../capture/words.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { listNodeActions, describeNodeAddition, isDisruptiveAction, describeMemberRemoval } from './forecast.ts';
+import { listNodeActions, isDisruptiveAction } from './forecast.ts';
 import { buildFaultConfirmation, buildZoneKillConfirmation, formatNodeActionCommands } from './fault-confirmation.ts';
 
 const icons: Readonly<Record<NodeAction, LucideIcon>> = {
@@ -142,59 +142,18 @@ export class NodeTasks {
     for (const node of nodes) this.#busyNodes.delete(node);
   }
 
-  /**
-   * Adds a member after confirmation. The keyboard shortcut needs this confirmation, because the key may have been
-   * meant for a terminal.
-   */
-  async askToAddMember(): Promise<void> {
-    const { name, liveView } = this.lab;
-    if (liveView === null || this.#askForZone()) return;
-    const question = {
-      title: words.addQuestion(name),
-      lead: describeNodeAddition(liveView),
-      cancelTitle: words.cancel,
-      confirmTitle: words.addButton,
-    };
-    if (await this.shell.questions.confirm(question)) await this.addMember();
-  }
-
-  /** Opens the dialog that adds a node to a zone. Returns false if the lab has no zones. */
-  #askForZone(): boolean {
+  /** Opens the dialog that forecasts a new node, and adds it. */
+  addMember(): void {
     const { name: lab, liveView: view } = this.lab;
-    if (view === null || view.nodes.every(({ zone }) => zone === undefined)) return false;
-    this.shell.labDialogs.open({ kind: 'add-node', lab, view, forecast: describeNodeAddition(view) });
-    return true;
+    if (view !== null) this.shell.labDialogs.open({ kind: 'add-node', lab, view });
   }
 
-  /** Adds a member. If that would run commands of a recipe that the user has not approved, it asks for approval. */
-  async addMember(): Promise<void> {
-    if (this.#askForZone()) return;
-    const startedRun = await this.shell.awaitOrShowError(
-      this.shell.callWithRecipeApproval('member.add', { lab: this.lab.name }),
-    );
-    if (startedRun !== undefined) this.shell.followRun(this.lab.name, startedRun.runId);
-  }
-
-  async removeMember(node: string, force = false): Promise<void> {
-    const view = this.lab.liveView;
+  /** Opens the dialog that forecasts the removal of a node, and removes it. */
+  removeMember(node: string, force = false): void {
+    const { name: lab, liveView: view } = this.lab;
     if (view === null) return;
     const hasContainer = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
-    const isConfirmed = await this.shell.questions.confirm({
-      title: words.removeQuestion(node),
-      lead: describeMemberRemoval(view, node),
-      ...(hasContainer
-        ? { affectedObjects: [[words.removedResourcesLabel, words.container(this.lab.name, node)]] }
-        : {}),
-      ...(force ? { note: words.forcedRemovalNote(node) } : {}),
-      cancelTitle: words.cancel,
-      confirmTitle: words.removeButton(node),
-      isDangerous: true,
-    });
-    if (!isConfirmed) return;
-    const startedRun = await this.shell.awaitOrShowError(
-      this.lab.client.call('member.remove', { lab: this.lab.name, node, ...(force ? { force } : {}) }),
-    );
-    if (startedRun !== undefined) this.shell.followRun(this.lab.name, startedRun.runId);
+    this.shell.labDialogs.open({ kind: 'remove-node', lab, node, force, hasContainer });
   }
 
   async replaceMember(node: string, force = false): Promise<void> {
@@ -204,7 +163,7 @@ export class NodeTasks {
       title: words.replaceQuestion(node),
       lead: words.replaceExplanation(node),
       ...(hasContainer ? { affectedObjects: [[words.removedResourcesLabel, words.container(lab, node)]] } : {}),
-      ...(force ? { note: words.forcedRemovalNote(node) } : {}),
+      ...(force ? { note: pageWords.resize.forcedRemovalNote(node) } : {}),
       cancelTitle: words.cancel,
       confirmTitle: words.replaceButton(node),
       isDangerous: true,
@@ -279,7 +238,7 @@ export class NodeTasks {
         title: words.removeItem,
         icon: UserMinus,
         danger: true,
-        run: () => void this.removeMember(node),
+        run: () => this.removeMember(node),
       },
     ];
   }

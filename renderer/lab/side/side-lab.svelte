@@ -100,7 +100,7 @@
     <Members
       members={view.members}
       nodes={view.nodes}
-      onRemove={canRemoveMembers ? (member) => void tasks.removeMember(member) : null}
+      onRemove={canRemoveMembers ? (member) => tasks.removeMember(member) : null}
     />
   </Section>
 {:else}

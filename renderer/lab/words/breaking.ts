@@ -2,7 +2,7 @@ import type { RolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { capitaliseFirstLetter, formatCountWithNoun } from '../../lib/format.ts';
+import { capitaliseFirstLetter } from '../../lib/format.ts';
 import type { DisruptiveAction } from '../breaking/disruptive-action.ts';
 
 /** Chooses the form of a verb for the number of databases in its subject. */
@@ -185,22 +185,8 @@ export const breakWords = {
     measuredQuantity: 'how long writes stop',
     cancel: 'Cancel',
 
-    addQuestion: (lab: string) => `Add a node to ${lab}?`,
-    addButton: 'Add node',
-    addExplanation: 'Quorate creates one more node and joins it to the cluster.',
-    quorumGrows: (databases: readonly string[], voters: number, tolerableFailures: number) =>
-      `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(tolerableFailures)}.`,
-    productDecidesVote: (product: string) => `${product} decides whether the node gets a vote.`,
-    becomesStandby: (databases: readonly string[], backup: string) =>
-      `The node becomes a ${backup} of ${formatList(databases)}.`,
-    getsNoReplica: 'The node gets no replica of the database, so fault tolerance stays the same.',
-
-    removeQuestion: (node: string) => `Remove ${node} from the cluster?`,
     removedResourcesLabel: 'Removes',
     container: (lab: string, node: string) => `container ${lab}-${node} with its data`,
-    forcedRemovalNote: (node: string) =>
-      `By force: even if ${node} does not respond, or has data that no other node has.`,
-    removeButton: (node: string) => `Remove ${node}`,
     shell: 'Shell',
     logs: 'Logs',
     replaceQuestion: (node: string) => `Replace ${node}?`,
@@ -250,12 +236,5 @@ export const breakWords = {
     sameDatabases: 'They',
     noForecast: (why: string) => `${why}, so there is no forecast`,
     nodeIsPrimary: (node: string, phrases: RolePhrases) => `${node} is ${phrases.thePrimary}.`,
-    voteNotCounted: 'No database counts its vote.',
-    noResponseYet: (databases: readonly string[]) => `No response yet from ${formatList(databases)}.`,
-    onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${formatList(databases)}.`,
-    endsQuorum: (databases: readonly string[]) =>
-      `${formatList(databases)} ${databases.length > 1 ? 'lose' : 'loses'} quorum: writes stop until a majority responds again.`,
-    quorumShrinks: (databases: readonly string[], voters: number, votersAfter: number, tolerableFailures: number) =>
-      `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(votersAfter)} and can then lose ${String(tolerableFailures)}.`,
   },
 } as const;

@@ -17,6 +17,7 @@ import { election } from './logs.ts';
 import { lxdRecipe } from './lxd-parts.ts';
 import { recipe } from './views.ts';
 import { servePage } from './page-files.ts';
+import { emptyResizeForecast } from '../../../shared/model/resize-forecast.ts';
 
 /**
  * A fake backend for page tests. It intercepts the page's WebSocket, sends the views that a test provides, echoes
@@ -274,6 +275,7 @@ export class ScreenServer {
     if (name === 'lab.documents') return ok({ request: this.#view.request, documents: [] });
     if (name === 'lab.nodeLines') return ok(createDockerCommandLines('docker').nodeActionTemplates);
     if (name === 'links.preview') return ok({ title: '', lines: ['docker run quorate/net'], buildsImage: false });
+    if (name === 'member.previewAdd' || name === 'member.previewRemove') return ok(emptyResizeForecast);
     if (name === 'lab.followUps') return ok([]);
     if (name === 'lab.past') return ok(this.past(Number(input['at'])));
     if (name === 'terminal.busy') return ok({ busy: false, command: '' });
