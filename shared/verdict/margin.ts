@@ -244,6 +244,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
       describeManualPromotion(cells.filter(needsManualPromotion)),
       findReason('no-promotion'),
     ]) ||
+    describeMissingVoter(lab, cells) ||
     describeStandbyVoters(lab, cells) ||
     describeEntryNodes(lab)
   );
@@ -268,15 +269,35 @@ function describeIgnoredQuorumLoss(cells: readonly StripCell[]): string {
   return `${lostCell.short} has no quorum: ${effect}`;
 }
 
-/** Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. */
+/**
+ * Returns a note on the databases that are one voter short of a margin, if a command of the product adds that voter.
+ * Empty otherwise.
+ */
+function describeMissingVoter({ warnings = [] }: VerdictInput, cells: readonly StripCell[]): string {
+  const repairable = warnings.filter(({ code, remedies }) => code === 'database/even-voters' && remedies !== undefined);
+  const names = cells.filter(({ id }) => repairable.some(({ database }) => database === id)).map(({ short }) => short);
+  const remedy = repairable[0]?.remedies?.[0];
+  if (remedy?.do !== 'type' || remedy.node === undefined) return '';
+  return `${formatList(names)} ${plural(names.length, 'needs', 'need')} another voter: run ${remedy.command} on ${remedy.node}`;
+}
+
+/**
+ * Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. If only
+ * some of the databases with elections have stand-bys, the note says which.
+ */
 function describeStandbyVoters(lab: VerdictInput, cells: readonly StripCell[]): string {
-  const names = lab.databases
-    // Only a leader can reassign a vote, and there is none once the only voter is lost.
-    .filter((_, index) => (cells[index]?.quorum.voters ?? 0) > 1)
-    .flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'standby'))
-    .map(({ node }) => node);
-  const uniqueNames = [...new Set(names)];
-  return uniqueNames.length === 0 ? '' : `${formatList(uniqueNames)} can replace a lost voter`;
+  // Only a leader can reassign a vote, and there is none once the only voter is lost.
+  const databases = lab.databases.filter((_, index) => (cells[index]?.quorum.voters ?? 0) > 1);
+  const listStandbys = ({ replicas }: (typeof databases)[number]) =>
+    replicas.filter(({ kind }) => kind === 'standby').map(({ node }) => node);
+  const names = [...new Set(databases.flatMap(listStandbys))];
+  if (names.length === 0) return '';
+  const listDatabases = (hasStandbys: boolean) =>
+    databases.filter((one) => listStandbys(one).length > 0 === hasStandbys).map(({ short }) => short);
+  const others = listDatabases(false);
+  const scope =
+    others.length === 0 ? '' : ` of ${formatList(listDatabases(true))}, but not of ${formatList(others, 'or')}`;
+  return `${formatList(names)} can replace a lost voter${scope}`;
 }
 
 /** Returns a note that the lab cannot lose the nodes through which clients connect. Empty if there are none. */

@@ -235,6 +235,17 @@ describe('the verdict of a lab', () => {
     expect(computeVerdict(lab([{ ...ovn, replicas: [...ovn.replicas, ...relays] }], 4), 0).detail).toBe(
       'node-4 can replace a lost voter',
     );
+    expect(computeVerdict(lab([dqlite(['up', 'up', 'up', 'up'], true, roles), ovn], 4), 0).detail).toBe(
+      'node-4 can replace a lost voter of dqlite, but not of OVN NB',
+    );
+  });
+
+  test('names the command that gives two voters a third', () => {
+    const remedies = [{ do: 'type', node: 'node-3', command: 'enable' }] as const;
+    const warnings = [{ code: 'database/even-voters', message: '', database: 'nb', remedies }] as const;
+    expect(computeVerdict({ ...lab([cluster(['up', 'up'])], 3), warnings }, 0).detail).toBe(
+      'OVN NB needs another voter: run enable on node-3',
+    );
   });
 
   test('does not offer to lose a node that has not joined yet', () => {

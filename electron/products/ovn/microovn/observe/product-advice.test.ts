@@ -27,3 +27,18 @@ test('a second MicroOVN cluster is only replaced if it also has OVN databases of
   expect(adapt(foreign, [withForeignReplica('cluster'), database([replica(1)])]).remedies).toBeUndefined();
   expect(adapt(foreign, [withForeignReplica('cluster'), withForeignReplica('nb')])).toBe(foreign);
 });
+
+test('two voters get `microovn enable central` on a member without servers as their repair', () => {
+  const even: Warning = { code: 'database/even-voters', message: '', database: 'nb' };
+  const { replicas } = cluster(['up', 'up']);
+  const databases = [database([...replicas, replica(4, { kind: 'none', votes: false })])];
+  const adaptWith = (...services: string[]) =>
+    adaptWarning(even, {
+      lab: 'lab',
+      nodes: [],
+      observations: { databases, services: new Map([['node-4', services]]) },
+    });
+  expect(adaptWith('chassis').remedies).toEqual([{ do: 'type', node: 'node-4', command: 'microovn enable central' }]);
+  // A node without services is no member.
+  expect(adaptWith()).toBe(even);
+});

@@ -1,11 +1,12 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
-import { advise } from '../../../../../shared/verdict/remedy.ts';
+import { advise, quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import type { ObservedLab, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 import { hasOlderImage, type KnownNodes } from '../../../../core/recipes/service-commands.ts';
 import { clusterDatabase, getDatabaseFile } from '../commands.ts';
 import { formatSnapCommand, getServerService } from '../services.ts';
+import { buildEnableCentralRemedy, defaultCentralCount } from '../role-rules.ts';
 
 /** What the warnings of a MicroOVN lab are adapted to. */
 export interface AdviceContext {
@@ -30,6 +31,7 @@ export function adaptWarning(warning: Warning, context: AdviceContext): Warning 
     adviseRejoin(warning, context) ??
     explainDepartedChassis(warning, context) ??
     explainSecondCluster(warning, context) ??
+    adviseAnotherCentral(warning, context) ??
     warning
   );
 }
@@ -103,4 +105,30 @@ function explainSecondCluster(warning: Warning, { observations }: AdviceContext)
     message: `${node} is in a second MicroOVN cluster, whose quorum the headline does not cover.`,
     fix: 'Nothing needs repair if this is the datapath-only mode, in which one cluster uses the OVN databases of the other.',
   };
+}
+
+/**
+ * MicroOVN does not replace the servers of a member that has left, and a new member only gets some while there are
+ * fewer than three. So an existing member has to be given the service `central`.
+ */
+function adviseAnotherCentral(warning: Warning, { lab, observations }: AdviceContext): Warning | null {
+  const { databases, services } = observations;
+  const database = databases.find(({ id }) => id === warning.database);
+  if (warning.code !== 'database/even-voters' || database === undefined || database.id === clusterDatabase.id)
+    return null;
+  const { voters, answering } = getQuorum(database);
+  const candidate = database.replicas.find(({ node, kind }) => {
+    const memberServices = services.get(node) ?? [];
+    return kind === 'none' && memberServices.length > 0 && !memberServices.includes('central');
+  });
+  const introduction = 'Start servers on another member';
+  if (candidate === undefined)
+    return voters < defaultCentralCount
+      ? null
+      : { ...warning, fix: 'Add a node, and run `microovn enable central` on it.' };
+  const remedy = buildEnableCentralRemedy(candidate.node);
+  // It is only a repair if the lab has lost its margin, and a server can join now.
+  return voters < defaultCentralCount && answering === voters
+    ? { ...warning, ...advise(lab, introduction, remedy) }
+    : { ...warning, fix: `${introduction}: ${quoteRemedy(lab, remedy)}` };
 }
