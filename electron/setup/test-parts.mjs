@@ -171,6 +171,11 @@ export const parts = [
     files: 'engine/members-*',
     images: 'etcd patroni valkey postgres ovn microovn pacemaker lxd incus',
   },
+  {
+    name: 'forming',
+    files: 'engine/forming*',
+    images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
+  },
   { name: 'operations', files: 'engine/operations-*', images: 'etcd patroni valkey postgres ovn ovn-previous' },
   { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres patroni', packages: keyring },
   {

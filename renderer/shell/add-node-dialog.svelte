@@ -84,13 +84,16 @@
     onClose();
   }
 
-  async function addNode(event: SubmitEvent): Promise<void> {
+  async function addNode(event: Event, stepByStep = false): Promise<void> {
     event.preventDefault();
     if (isAdding || !canAdd) return;
     const [input, chosenZone, close] = [request, zone, onClose];
     isAdding = true;
     try {
-      const { runId } = await shell.callWithRecipeApproval('member.add', input);
+      const { runId } = await shell.callWithRecipeApproval('member.add', {
+        ...input,
+        ...(stepByStep && { stepByStep }),
+      });
       close();
       shell.followRun(input.lab, runId);
     } catch (thrown) {
@@ -128,6 +131,13 @@
   {#if error !== null && nameError === null}<ErrorNotice {error} />{:else}<ResizeForecast state={forecast} />{/if}
   {#snippet actions()}
     <Button bind:element={cancelButton} onclick={onClose}>{words.common.cancel}</Button>
+    <Button
+      disabled={!canAdd || isAdding}
+      title={words.resize.stepByStepTooltip}
+      onclick={(event) => void addNode(event, true)}
+    >
+      {words.home.stepByStep}
+    </Button>
     <Button kind="primary" type="submit" form={formId} disabled={!canAdd} busy={isAdding}>
       {zoneWords.addButton}
     </Button>

@@ -37,6 +37,8 @@ export interface NodeJoin {
   readonly state: 'outside' | 'token-issued' | 'joining' | 'refused' | 'member' | 'own-cluster';
   /** The product's word for a joining node, e.g. `PENDING` or `learner`. */
   readonly word?: string;
+  /** Set if it will only use the databases of other nodes. */
+  readonly getsNoReplica?: true;
   /** Its unused token. `expiresAt` is null if the token never expires. */
   readonly token?: { readonly from: string; readonly expiresAt: Millis | null };
 }

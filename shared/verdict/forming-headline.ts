@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../model/database.ts';
-import type { Forming } from '../model/forming.ts';
+import type { Forming, NodeJoin } from '../model/forming.ts';
 import { formatList } from '../text/sentences.ts';
 import { getTally } from './quorum.ts';
 import { isCellHealthy } from './strip-cell.ts';
@@ -31,21 +31,24 @@ export function adjustForForming(lab: VerdictInput, { nodes, next, isAddition }:
   const canWrite = verdict.mark === 'ok' || verdict.mark === 'warn';
   if (!canWrite)
     return isAddition ? verdict : { ...unfinished, text: 'Clients cannot write yet', detail: `Next: ${next.title}` };
-  if (members.length === nodes.length) return verdict;
+  const nextNode = nodes.find(({ state }) => state !== 'member');
+  if (nextNode === undefined)
+    return verdict.mark === 'ok' || isAddition ? verdict : { ...unfinished, detail: `Next: ${next.title}` };
   const memberCount =
     lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).length - nodes.length + members.length;
-  const detail = describeNextJoin(
-    lab.databases,
-    memberCount,
-    nodes.find(({ state }) => state !== 'member')?.node ?? '',
-  );
+  const detail = describeNextJoin(lab.databases, memberCount, nextNode);
   if (verdict.margin > 0) return verdict.databaseCells.every(isCellHealthy) ? { ...verdict, detail } : verdict;
   if (isAddition) return { ...verdict, detail };
   return { ...unfinished, text: members.length === 1 ? 'One member, no redundancy' : 'Cannot lose a node yet', detail };
 }
 
 /** Says what one more member adds. Beyond three, products differ in whether they give it a vote. */
-function describeNextJoin(databases: readonly DatabaseView[], memberCount: number, node: string): string {
+function describeNextJoin(
+  databases: readonly DatabaseView[],
+  memberCount: number,
+  { node, getsNoReplica }: NodeJoin,
+): string {
+  if (getsNoReplica === true) return `${node} will use the database, and adds no copy`;
   if (!databases.some((database) => getTally(database).votes)) return `${node} adds a copy when it joins`;
   if (memberCount === 1) return 'The next join adds a member. Surviving a failure takes 3';
   return memberCount === 2 ? 'With a third member, it can lose any 1 node' : `${node} is not a member yet`;

@@ -13,6 +13,10 @@ export interface FormingState {
   readonly progress: Progress;
   /** The product's command that shows the cluster. */
   readonly statusCommand: string;
+  /** The nodes that will only use the databases of other nodes. */
+  readonly nodesWithoutReplica: readonly string[];
+  /** The nodes whose last step was done a moment ago, so that their servers may still be starting. */
+  readonly startingNodes: readonly string[];
 }
 
 /**
@@ -33,13 +37,13 @@ export function listOpenSteps({ plan, progress }: FormingState, view: LabView): 
 }
 
 /** Lists the running nodes of a plan that are not members yet, or have a server that is still on its way. */
-function listArrivingNodes({ nodes }: PausedPlan, view: LabView): readonly string[] {
+export function listArrivingNodes({ nodes }: PausedPlan, view: LabView): readonly string[] {
   const replicas = view.databases.flatMap((database) => database.replicas);
   const isOnItsWay = (node: string) =>
     replicas.some(
       (one) =>
         one.node === node &&
-        (['joining', 'stopped'].includes(one.kind) ||
+        (['joining', 'candidate', 'stopped'].includes(one.kind) ||
           (one.kind === 'standby' && (one.sync?.connected ?? one.connected) === false)),
     );
   return view.nodes
@@ -47,6 +51,12 @@ function listArrivingNodes({ nodes }: PausedPlan, view: LabView): readonly strin
     .map(({ name }) => name)
     .filter((name) => !hasJoined(view, name) || isOnItsWay(name));
 }
+
+/** Lists the nodes whose servers are not expected to work yet. */
+export const listWaitingNodes = (state: FormingState, view: LabView): readonly string[] => [
+  ...listOpenSteps(state, view).map(({ subject }) => subject),
+  ...state.startingNodes,
+];
 
 /** Whether every step's result exists, and every node has arrived. */
 export const isFormed = (state: FormingState, view: LabView): boolean =>
@@ -58,7 +68,7 @@ export function buildForming(state: FormingState, view: LabView): Forming | null
   const { plan, progress } = state;
   const openSteps = listOpenSteps(state, view);
   const mask = createMask(plan, progress.values);
-  const mistake = findMistake({ plan, progress, view, openSteps });
+  const mistake = findMistake({ plan, progress, view, openSteps, waitingNodes: listWaitingNodes(state, view) });
   const toStep = (step: GuidedCommands): FormingStep => {
     const { id, title, node, subject } = step;
     return {
@@ -97,7 +107,7 @@ function maskMistake(
 }
 
 function describeJoin(
-  { plan, progress }: FormingState,
+  { plan, progress, nodesWithoutReplica }: FormingState,
   view: LabView,
   node: string,
   { mistake, hasOpenStep }: { readonly mistake: FoundMistake | null; readonly hasOpenStep: boolean },
@@ -111,7 +121,13 @@ function describeJoin(
   const token = tokenStep && { from: tokenStep.node, expiresAt: progress.tokens.get(tokenStep.id)?.expiresAt ?? null };
   const word = findJoiningWord(view, node);
   const state = mistake?.node === node ? 'refused' : word !== null ? 'joining' : token ? 'token-issued' : 'outside';
-  return { node, state, ...(word !== null && word !== '' && { word }), ...(token && { token }) };
+  return {
+    node,
+    state,
+    ...(word !== null && word !== '' && { word }),
+    ...(token && { token }),
+    ...(nodesWithoutReplica.includes(node) && { getsNoReplica: true }),
+  };
 }
 
 /**

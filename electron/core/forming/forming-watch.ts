@@ -9,7 +9,7 @@ import { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import { PolledSource } from '../observers/polled-source.ts';
 import { memberMarkerFile } from '../recipes/by-hand.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { isFormed, listOpenSteps, type FormingState } from './forming-view.ts';
+import { isFormed, listOpenSteps, type FormingState, listArrivingNodes } from './forming-view.ts';
 import { planPaused } from './paused-plan.ts';
 import { readMarkers, readProgress } from './progress.ts';
 import { isJoinedByHand } from './typed-commands.ts';
@@ -23,8 +23,8 @@ export interface WatchedLab {
 
 type Engine = Pick<NodeAccess, 'exec'>;
 
-/** How long a single inspection waits for a node whose steps are all done. Most servers start within that time. */
-const arrivalMs = 6000;
+/** How long a node may take to become a member after its last step. A single inspection waits that long. */
+const startMs = 7000;
 
 /** Lists the nodes that the user makes members. */
 export const listNodesJoinedByHand = ({ nodes }: FoundResources): readonly FoundNode[] =>
@@ -63,10 +63,8 @@ export async function readFormingState(
   if (pendingNodes.length === 0 || subnets === null) return null;
   // The nodes exist, so no step that names an image is left.
   const otherImages = new Map(recipe.auxiliaryImages?.map((folder) => [folder, '']));
-  const plan = planPaused(
-    { recipe, request, subnets, image: '', otherImages, resources, view, pendingNodes },
-    earlier?.plan.founder,
-  );
+  const lab = { recipe, request, subnets, image: '', otherImages, resources, view, pendingNodes };
+  const plan = planPaused(lab, earlier?.plan.founder);
   const isSamePlan = earlier?.plan.founder === plan.founder;
   const progress = await readProgress(engine, resources.nodes, {
     plan,
@@ -75,7 +73,11 @@ export async function readFormingState(
   });
   // A program without arguments would wait for input.
   const statusCommand = recipe.info.console.find((line) => line.includes(' ')) ?? 'ps -e';
-  return { plan, progress, statusCommand };
+  const rules = recipe.getRoleRules?.(lab) ?? {};
+  const nodesWithoutReplica = plan.nodes.filter((node) =>
+    view.databases.every(({ id }) => rules[id]?.getsServer?.(node, 0) === false),
+  );
+  return { plan, progress, statusCommand, nodesWithoutReplica, startingNodes: [] };
 }
 
 /**
@@ -99,7 +101,8 @@ export async function markAsFormed(
 export class FormingWatch extends PolledSource {
   #lab: WatchedLab | null = null;
   #state: FormingState | null = null;
-  #allDoneSince: Millis | null = null;
+  /** For each node that is still on its way although it has no step left: since when that is so. */
+  #doneSince = new Map<string, Millis>();
   #refusal: string | null = null;
   #hasRead = false;
   #isChangedByRun = false;
@@ -121,9 +124,9 @@ export class FormingWatch extends PolledSource {
     return this.#refusal;
   }
 
-  /** Whether every step was done a moment ago, so that the lab may be formed at any time. */
+  /** Whether a node is about to become a member, or to show a mistake. */
   get awaitsArrival(): boolean {
-    return this.#allDoneSince !== null && this.context.now() - this.#allDoneSince < arrivalMs;
+    return (this.#state?.startingNodes.length ?? 0) > 0;
   }
 
   override get settled(): boolean {
@@ -159,10 +162,14 @@ export class FormingWatch extends PolledSource {
         await markAsFormed(engine, lab, state.plan.nodes);
         this.#markers.clear();
       }
-      this.#state = state;
+      const openSteps = state === null ? [] : listOpenSteps(state, lab.view);
+      const doneNodes = (state === null ? [] : listArrivingNodes(state.plan, lab.view)).filter((node) =>
+        openSteps.every(({ subject }) => subject !== node),
+      );
+      this.#doneSince = new Map(doneNodes.map((node) => [node, this.#doneSince.get(node) ?? now()]));
+      const startingNodes = doneNodes.filter((node) => now() - (this.#doneSince.get(node) ?? 0) < startMs);
+      this.#state = state && { ...state, startingNodes };
       this.#refusal = null;
-      const isArriving = state !== null && !isComplete && listOpenSteps(state, lab.view).length === 0;
-      this.#allDoneSince = isArriving ? (this.#allDoneSince ?? now()) : null;
     } catch (error) {
       // The cluster cannot take a node now, e.g. without a quorum. Its warnings say why, and the last plan stays.
       if (!(error instanceof LabError)) throw error;
@@ -172,7 +179,7 @@ export class FormingWatch extends PolledSource {
   }
 
   protected override getPollIntervalMs(): number {
-    return this.#allDoneSince === null ? 1000 : 400;
+    return this.awaitsArrival ? 400 : 1000;
   }
 
   protected override afterPoll(): void {

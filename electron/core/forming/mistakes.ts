@@ -25,6 +25,7 @@ interface Facts {
   readonly view: LabView;
   /** The steps whose result does not exist. */
   readonly openSteps: readonly GuidedCommands[];
+  readonly waitingNodes: readonly string[];
 }
 
 /** The exit codes of `timeout`, and of a program after Ctrl+C, SIGKILL or SIGTERM. */
@@ -57,12 +58,10 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
   const { typed, step } = failures.at(-1) ?? {};
   if (typed === undefined || step === undefined) return null;
   const isInterrupted = interruptedExitCodes.includes(typed.exitCode);
-  const [command] = step.commands;
-  const explained = command === undefined ? null : step.explainFailure?.(typed.output, command, false);
   const cause = findCauseLine(typed.output.replaceAll('^C', ''));
-  // A step of a recipe folder is "explained" by repeating its error.
-  const known = cause !== '' && explained?.message.includes(cause) === false ? explained.message : undefined;
-  const meaning = isInterrupted ? 'The command was interrupted before it had ended.' : known;
+  const meaning = isInterrupted
+    ? 'The command was interrupted before it had ended.'
+    : explainKnownError(step, typed.output);
   return {
     kind: 'failed-command',
     node: step.subject,
@@ -73,6 +72,15 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
     at: typed.at,
     hasFailedBefore: failures.filter((one) => one.step === step && one.typed.text === typed.text).length > 1,
   };
+}
+
+/** Returns what an error means, if the recipe knows it. A recipe that "explains" any output only repeats it. */
+function explainKnownError(
+  { commands: [command], explainFailure }: GuidedCommands,
+  output: string,
+): string | undefined {
+  if (command === undefined || explainFailure?.('', command, false) !== null) return undefined;
+  return explainFailure(output, command, false)?.message;
 }
 
 /**
@@ -110,15 +118,18 @@ function listLeadingWords(line: string): readonly string[] {
   return program === '' ? [] : [program.replace(/.*\//, ''), ...subcommands];
 }
 
-/** Whether a warning only says that a node has not come to the step that starts its server, or connects it. */
-export const isAboutOpenStep = (warning: Warning, openSteps: readonly GuidedCommands[]): boolean =>
-  openSteps.some(({ subject }) => subject === warning.node) &&
+/**
+ * Whether a warning only says that a node's server does not work yet.
+ * @param waitingNodes those that have steps left, or have just had their last
+ */
+export const isAboutWaitingNode = (warning: Warning, waitingNodes: readonly string[]): boolean =>
+  waitingNodes.includes(warning.node ?? '') &&
   !/^(?:link|disk|member|interface)\/|^node\/(?:away|out-of-memory)$|^replica\/(?:crashing|foreign|damaged)$/.test(
     warning.code,
   );
 
 /** Finds a running node that is no member, and about which an observer warns. */
-function findStuckNode({ plan, view, openSteps }: Facts): FoundMistake | null {
+function findStuckNode({ plan, view, waitingNodes }: Facts): FoundMistake | null {
   const outsiders = view.nodes
     .filter(
       ({ name, state, cut }) => state === 'running' && !cut && plan.nodes.includes(name) && !hasJoined(view, name),
@@ -129,7 +140,7 @@ function findStuckNode({ plan, view, openSteps }: Facts): FoundMistake | null {
       outsiders.includes(one.node ?? '') &&
       !isInformationalWarning(one) &&
       one.recoversFrom === undefined &&
-      !isAboutOpenStep(one, openSteps),
+      !isAboutWaitingNode(one, waitingNodes),
   );
   if (warning?.node === undefined) return null;
   const { node, message, quote } = warning;
@@ -138,11 +149,12 @@ function findStuckNode({ plan, view, openSteps }: Facts): FoundMistake | null {
 
 /** Finds a known refusal in a node's log, which is all that is left of a command that Quorate has not seen. */
 function findLoggedRefusal({ plan, view, openSteps }: Facts): FoundMistake | null {
-  for (const { subject: node, commands, explainFailure } of openSteps.filter((step) => step.node === step.subject)) {
+  for (const step of openSteps.filter(({ node, subject }) => node === subject)) {
+    const { node } = step;
     const lines = view.evidence?.find((one) => one.node === node)?.newLogLines ?? [];
     for (const { text, file, lastAt: at } of lines) {
-      const meaning = commands[0] === undefined ? undefined : explainFailure?.(text, commands[0], false)?.message;
-      if (meaning === undefined || meaning.includes(findCauseLine(text))) continue;
+      const meaning = explainKnownError(step, text);
+      if (meaning === undefined) continue;
       const quote: Quote = { node, text, log: { file, at } };
       return { kind: 'failed-command', node, title: formatTitle(plan, node), meaning, quote, at };
     }

@@ -1,6 +1,7 @@
 /** The texts of the dialogs that add and remove a node. */
 export const resizeWords = {
   resize: {
+    stepByStepTooltip: 'Only starts the node, and lets you join it one command at a time',
     addLead: 'Quorate creates one more node and joins it to the cluster.',
     removeTitle: (node: string) => `Remove ${node} from the cluster?`,
     removeLead: (lab: string, node: string) => `This deletes the container ${lab}-${node} with its data.`,

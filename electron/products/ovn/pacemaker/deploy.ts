@@ -41,6 +41,7 @@ import { staleTakeoverGuardSteps } from './takeover.ts';
 import { noConsent } from '../../../core/recipes/losses.ts';
 import { pacemakerTlsSteps } from './tls.ts';
 import { getObservedSettings } from './observed-settings.ts';
+import { compareNames } from '../../../../shared/text/name-order.ts';
 
 /**
  * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted deploy.
@@ -56,15 +57,16 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const requested = lab.view === null ? parsePacemakerSettings(request) : getObservedSettings(lab);
   // The chassis of a lab that is formed by hand were set up without workloads.
   const settings = lab.byHand === undefined ? requested : { ...requested, demo: false };
-  const labNodes = listNodesToDeploy({ ...lab, resources: excludeBalancer(lab.resources) }).map((node) =>
-    getNodeAddresses(node, subnets),
-  );
+  const labNodes = listNodesToDeploy({ ...lab, resources: excludeBalancer(lab.resources) })
+    .toSorted(compareNames)
+    .map((node) => getNodeAddresses(node, subnets));
   if (!settings.formsCluster) return planUnformedDeploy(lab, settings, labNodes);
   const members = listCorosyncNodes(lab);
   const membersWithoutConfFile = listNodesWithoutCorosyncConf(lab, members);
   // The node that runs the commands of pcs. It should be a member that has its own corosync.conf.
+  const configured = listConfiguredNodes(lab.byHand?.view ?? lab.view);
   const pcsNode =
-    labNodes.find(({ node }) => members.has(node) && !membersWithoutConfFile.includes(node)) ?? labNodes[0];
+    labNodes.find(({ node }) => configured.has(node) && !membersWithoutConfFile.includes(node)) ?? labNodes[0];
   if (pcsNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const nonMembers = labNodes.filter(({ node }) => !members.has(node));
   const nodeNames = labNodes.map(({ node }) => node);
@@ -81,7 +83,7 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
       ? planNewCluster(setup)
       : planRestOfCluster(setup, { members, membersWithoutConfFile, nonMembers })),
     ...planBalancerSetup(lab, settings, labNodes),
-    ...(lab.byHand === undefined ? [pushCibStep(pcsNode.node)] : []),
+    pushCibStep(pcsNode.node, settings),
     waitForPromotionStep(pcsNode.node, nodeNames, getVirtualIp(subnets, settings), settings),
     ...(settings.hasFencing ? planFencingSteps(pcsNode.node, lab.view) : []),
     startOvnClientsStep(lab, labNodes, settings),
@@ -162,7 +164,11 @@ function planNewCluster({ lab, settings, labNodes, executingNode }: ClusterSetup
     clusterPropertiesStep(executingNode, settings),
   ];
   if (lab.byHand === undefined)
-    return [...setUpSteps, ...planResourceSteps(executingNode, virtualIp, settings, 'empty', null), ...startSteps];
+    return [
+      ...setUpSteps,
+      ...planResourceSteps(executingNode, virtualIp, settings, /* isClusterRunning */ false, null),
+      ...startSteps,
+    ];
   const joinSteps = labNodes
     .filter((labNode) => !founders.includes(labNode))
     .flatMap((labNode) => [
@@ -173,7 +179,7 @@ function planNewCluster({ lab, settings, labNodes, executingNode }: ClusterSetup
     ...setUpSteps,
     ...startSteps,
     ...joinSteps,
-    ...planResourceSteps(executingNode, virtualIp, settings, 'cluster', null),
+    ...planResourceSteps(executingNode, virtualIp, settings, /* isClusterRunning */ true, null),
   ];
 }
 
@@ -192,7 +198,13 @@ function planRestOfCluster(
     // These properties turn fencing off, which must not happen to a cluster that relies on it.
     ...(hasFenceDevice(lab.view) ? [] : [clusterPropertiesStep(executingNode, settings)]),
     ...nonMembers.map((labNode) => pacemakerJoinStep(executingNode, labNode)),
-    ...planResourceSteps(executingNode, getVirtualIp(lab.subnets, settings), settings, 'copy', lab.view),
+    ...planResourceSteps(
+      executingNode,
+      getVirtualIp(lab.subnets, settings),
+      settings,
+      /* isClusterRunning */ true,
+      lab.view,
+    ),
   ];
 }
 

@@ -5,7 +5,8 @@ import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { ovndbClone, pcs, ovndbResource, virtualIpResource, buildCibProbe } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { listAgentCertificateParameters } from './tls.ts';
-import { guided, onlyByProbe } from '../../../core/steps/guide.ts';
+import { guided, onlyByProbe, type GuideStep } from '../../../core/steps/guide.ts';
+import { shellProbe } from '../../../core/recipes/by-hand.ts';
 
 /** The files with the old and the new CIB. Both stay on the node, so that users can read them. */
 const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/cluster.xml'];
@@ -34,18 +35,16 @@ interface CibEdit {
  * and each step's note says how its command differs for pcs 0.11.
  * The steps only change a file, which {@link pushCibStep} then pushes as a whole, as pcs(8) recommends. So Pacemaker
  * reacts only once, and an interrupted plan leaves the cluster unchanged.
- * @param target what the commands change: a file with an `empty` configuration for a cluster that has not started, a
- *   `copy` of the running cluster's, or the `cluster` itself, so that a user sees the effect of each command
+ * @param isClusterRunning false for a new cluster, which is configured before it starts
  * @param view shows which resources exist already. With null, all are created
  */
 export function planResourceSteps(
   executingNode: string,
   masterIp: string,
   settings: PacemakerSettings,
-  target: 'empty' | 'copy' | 'cluster',
+  isClusterRunning: boolean,
   view: LabView | null,
 ): readonly Step[] {
-  const isClusterRunning = target !== 'empty';
   const edits = [
     ...(findResource(view, ovndbResource) === undefined
       ? [buildDatabaseResourceEdit(masterIp, settings)]
@@ -53,55 +52,67 @@ export function planResourceSteps(
     // A lab with a load balancer needs no virtual IP address.
     ...(settings.hasLoadBalancer ? [] : listVirtualIpEdits(view, masterIp, settings)),
   ];
-  const editSteps = edits.map(({ id, title, pcsLine, note, guide }) => {
-    const commands = [pcs(executingNode, target === 'cluster' ? pcsLine : `-f ${preparedCibFile} ${pcsLine}`)];
-    if (guide === undefined) return commandsStep(id, title, [commands], { note });
-    const { explanation, xpath } = guide;
-    const probe = buildCibProbe(executingNode, xpath);
-    const step = {
-      id,
-      result: 'Create the resources',
-      subject: executingNode,
-      title,
-      explanation,
-      probe,
-      isDone: onlyByProbe,
-    };
-    return commandsStep(id, title, [guided(step, commands)], { note });
+  const describe = (id: string, title: string, explanation: string, probeLine: string): GuideStep => ({
+    id,
+    result: 'Prepare the resources',
+    subject: executingNode,
+    title,
+    explanation,
+    probe: shellProbe(executingNode, probeLine),
+    isDone: (_, hasPassedProbe) => hasPassedProbe(pushStepId),
   });
-  if (target === 'cluster') return editSteps;
+  const title = isClusterRunning ? 'Save the configuration to a file' : 'Create an empty configuration in a file';
+  const note = 'The next steps change this file. It is then pushed to the cluster as a whole.';
+  const saveCommands = [
+    nodeCommand(executingNode, 'sh', '-c', `cibadmin ${isClusterRunning ? '--query' : '--empty'} >${originalCibFile}`),
+    nodeCommand(executingNode, 'cp', originalCibFile, preparedCibFile),
+  ];
   return [
     commandsStep(
       'prepare',
-      isClusterRunning ? 'Save the configuration to a file' : 'Create an empty configuration in a file',
-      [
-        [
-          nodeCommand(
-            executingNode,
-            'sh',
-            '-c',
-            `cibadmin ${isClusterRunning ? '--query' : '--empty'} >${originalCibFile}`,
-          ),
-          nodeCommand(executingNode, 'cp', originalCibFile, preparedCibFile),
-        ],
-      ],
-      { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
+      title,
+      [guided(describe('prepare', title, note, `test -s ${preparedCibFile}`), saveCommands, 0)],
+      { note },
     ),
-    ...editSteps,
+    ...edits.map(({ id, title, pcsLine, note, guide }) => {
+      const commands = [pcs(executingNode, `-f ${preparedCibFile} ${pcsLine}`)];
+      if (guide === undefined) return commandsStep(id, title, [commands], { note });
+      const step = describe(
+        id,
+        title,
+        guide.explanation,
+        `CIB_file=${preparedCibFile} cibadmin --query --xpath "${guide.xpath}"`,
+      );
+      return commandsStep(id, title, [guided(step, commands)], { note });
+    }),
   ];
 }
+
+const pushStepId = 'push';
 
 /**
  * A step that pushes the prepared CIB to the cluster. It pushes only the differences, because the nodes add themselves
  * to the cluster's CIB in the meantime.
  */
-export const pushCibStep = (executingNode: string): Step =>
-  commandsStep(
-    'push',
-    'Push the configuration to the cluster',
-    [[pcs(executingNode, `cluster cib-push ${preparedCibFile} diff-against=${originalCibFile}`)]],
-    { note: 'The documentation changes the cluster one command at a time.' },
-  );
+export function pushCibStep(executingNode: string, { hasLoadBalancer }: PacemakerSettings): Step {
+  const title = 'Push the configuration to the cluster';
+  const guide: GuideStep = {
+    id: pushStepId,
+    result: 'Start the resources',
+    subject: executingNode,
+    title,
+    explanation: 'Pacemaker gets all resources at once, so it never promotes a server that its backups cannot reach.',
+    probe: buildCibProbe(
+      executingNode,
+      `/cib[.//primitive[@type='ovndb-servers']${hasLoadBalancer ? '' : ' and .//rsc_colocation'}]`,
+    ),
+    isDone: onlyByProbe,
+  };
+  const command = pcs(executingNode, `cluster cib-push ${preparedCibFile} diff-against=${originalCibFile}`);
+  return commandsStep(pushStepId, title, [guided(guide, [command])], {
+    note: 'The documentation changes the cluster one command at a time.',
+  });
+}
 
 /** Finds a Pacemaker resource of the lab. The view lists the resources as its entities. */
 const findResource = (view: LabView | null, name: string) =>

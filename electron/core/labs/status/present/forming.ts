@@ -2,10 +2,12 @@ import type { Forming } from '../../../../../shared/model/forming.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listSubjects, toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
-import { buildForming, listOpenSteps } from '../../../forming/forming-view.ts';
+import { buildForming, listWaitingNodes } from '../../../forming/forming-view.ts';
 import type { PassContext } from '../pass.ts';
-import { isAboutOpenStep } from '../../../forming/mistakes.ts';
 import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
+import { isAboutWaitingNode } from '../../../forming/mistakes.ts';
+import { listWriteRequirements } from '../../../../../shared/verdict/can-write.ts';
+import { listObstacles } from '../../../../../shared/verdict/write-requirements.ts';
 
 /**
  * Adds the next step to a lab that the user forms by hand. A mistake becomes one warning, from which all others about
@@ -20,16 +22,15 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
       : [...(plainView.unchecked ?? []), { subject: 'the steps of the join', reason: refusal }];
   const forming = state === null ? null : buildForming(state, plainView);
   if (state === null || forming === null) return { ...plainView, ...(unchecked && { unchecked }) };
-  const openSteps = listOpenSteps(state, plainView);
-  const hasEverWorked =
+  const waitingNodes = listWaitingNodes(state, plainView);
+  const hasWorked =
     forming.isAddition || plainView.databases.some(({ leaderlessSince }) => leaderlessSince !== undefined);
+  const isNotWorkingYet =
+    waitingNodes.length > 0 && !hasWorked && listObstacles(listWriteRequirements(plainView), []).length > 0;
+  const members = forming.nodes.filter((one) => one.state === 'member').map(({ node }) => node);
   const isUnfinished = (warning: Warning) =>
-    isAboutOpenStep(warning, openSteps) ||
-    (openSteps.length > 0 &&
-      !hasEverWorked &&
-      warning.node === undefined &&
-      warning.code !== 'database/split' &&
-      isEffectWarning(warning));
+    isAboutWaitingNode(warning, isNotWorkingYet ? [...waitingNodes, ...members] : waitingNodes) ||
+    (isNotWorkingYet && warning.node === undefined && warning.code !== 'database/split' && isEffectWarning(warning));
   const view = { ...plainView, warnings: plainView.warnings.filter((warning) => !isUnfinished(warning)) };
   const { mistake, nodes } = forming;
   const isWaitedFor = (name: string) => nodes.some(({ node }) => node === name);
