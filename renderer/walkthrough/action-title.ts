@@ -6,6 +6,7 @@ import { describePartitionRequest, formatNodeOrRole } from '../../shared/text/li
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
+import { formingWords } from '../lab/forming/words.ts';
 
 const actionWords = words.walkthrough.action;
 
@@ -25,6 +26,8 @@ export function describeWalkthroughAction(action: LabAction, titles: ActionTitle
         action.fault,
         action.node === null ? actionWords.allNodes : formatNodeOrRole(action.node),
       );
+    case 'form':
+      return formingWords.runAll;
     case 'add-member':
       return action.zone === undefined ? actionWords.addMember : words.zones.addTitle(action.zone);
     case 'remove-member':

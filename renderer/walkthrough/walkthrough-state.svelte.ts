@@ -195,7 +195,7 @@ export class WalkthroughState {
     if (this.#risksSecondPrimary(action)) return true;
     // The verb `node` acts on a node, e.g. by killing or starting it.
     if (action.verb === 'node') return isDisruptiveAction(action.action);
-    const harmlessVerbs = ['add-member', 'capture', 'heal'];
+    const harmlessVerbs = ['add-member', 'form', 'capture', 'heal'];
     return !harmlessVerbs.includes(action.verb);
   }
 

@@ -126,6 +126,8 @@ export type LabAction =
   | { readonly verb: 'node'; readonly action: NodeAction; readonly node: string | null }
   /** A null `node` means all nodes, and is only allowed with the fault `power`. */
   | { readonly verb: 'disk'; readonly node: string | null; readonly fault: DiskFault; readonly force: boolean }
+  /** Runs the remaining steps of a cluster that is formed by hand. */
+  | { readonly verb: 'form' }
   | { readonly verb: 'add-member'; readonly zone?: string }
   | { readonly verb: 'remove-member' | 'replace-member'; readonly node: string; readonly force: boolean }
   | {

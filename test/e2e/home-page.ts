@@ -10,7 +10,7 @@ export async function deployNamed(page: Page, title: string, name: string): Prom
 
 /** The steps of the run on the page. */
 export function stepsOf(page: Page): Locator {
-  return page.getByRole('region', { name: /^(Deploy|Finish|Destroy|Add|Remove) / });
+  return page.getByRole('region', { name: /^(Deploy|Finish|Form(?! the)|Destroy|Add|Remove) / });
 }
 
 /** A running step, found by a part of its command. Other steps may run at the same time. */

@@ -48,7 +48,8 @@ test('microovn: a damaged, a wrong, a used and an expired token, a taken name, a
   await lab.read('node-2', `microovn cluster join ${token}`);
   await fails(lab, 'node-4', `microovn cluster join ${token}`);
   await expectMistake(lab, 'node-4', /used or has expired/);
-  await fails(lab, 'node-1', 'microovn cluster add node-2');
+  await fails(lab, 'node-4', `microovn cluster join ${await lab.read('node-1', 'microovn cluster add node-2')}`);
+  await expectMistake(lab, 'node-4', /not created for node-4/);
   const brief = await lab.read('node-1', 'microovn cluster add node-3 --timeout 1s && sleep 1');
   await fails(lab, 'node-3', `microovn cluster join ${brief}`);
   expect(await expectMistake(lab, 'node-3', /expired/)).toMatchObject({ title: 'Create a token for node-3' });
@@ -79,19 +80,21 @@ test.for(['lxd', 'incus'])(
     await lab.follow(isMember('node-2'));
     await fails(lab, 'node-3', join(token, 'node-3'));
     await expectMistake(lab, 'node-3', /token for node-3 was already used/);
-    await fails(lab, 'node-1', `${client} cluster add node-2`);
+    await fails(lab, 'node-3', join(await lab.read('node-1', `${client} cluster add -q node-2 | tail -1`), 'node-2'));
+    await expectMistake(lab, 'node-3', /already has a member/);
 
     await lab.read('node-3', 'iptables -A INPUT -p tcp --dport 8443 ! -i lo -j REJECT --reject-with tcp-reset');
     await fails(lab, 'node-3', join(await lab.read('node-1', `${client} cluster add -q node-3 | tail -1`)));
     expect(await expectMistake(lab, 'node-3', /could not join/)).toMatchObject({ kind: 'repair', node: 'node-3' });
     await lab.follow(({ next }) => next.kind !== 'repair');
+    await lab.follow(isMember('node-3'), { mayReset: true });
 
     await lab.read(
       'node-4',
       `${client} config set core.https_address "$(hostname -i):8443" && ${client} cluster enable node-4`,
     );
     expect(await expectMistake(lab, 'node-4', /second cluster/)).toMatchObject({ kind: 'reset' });
-    await lab.follow(({ next }) => next.kind !== 'reset' || next.node !== 'node-4', { mayReset: true });
+    await lab.follow(({ next }) => next.kind !== 'reset', { mayReset: true });
     await lab.finish();
     await lab.expectFormed();
   },

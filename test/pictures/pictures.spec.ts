@@ -47,6 +47,9 @@ test('deploy, lab', async ({ page }) => {
   const lab = new LabPage(page);
   await lab.ready();
   await expect(done).toBeHidden();
+  await stepsOf(page)
+    .getByRole('button', { name: /^Close/ })
+    .click();
   await page.getByRole('switch', { name: 'Keep writing' }).click();
   await expect(lab.strip).toContainText(/acknowledged\s*[2-9]\d/);
   const leader = await leaderOf(app.client, name, 'nb');
@@ -56,6 +59,19 @@ test('deploy, lab', async ({ page }) => {
   await expect(lab.incident).toContainText('No acknowledged write is lost', { timeout: 60_000 });
   await expect(lab.strip).toContainText('Last outage', { timeout: 60_000 });
   await save('lab', await capture(page));
+  await sweep(name);
+});
+
+test('forming', async ({ page }) => {
+  const name = await app.deploy({ recipe: 'microovn', name: 'manual-1', settings: { form: false } });
+  const lab = await open(page, name);
+  const next = page.locator('[data-region="forming"] [aria-current="step"]');
+  for (const title of ['Bootstrap node-1', 'Create a token for node-2']) {
+    await expect(next).toContainText(title, { timeout: 60_000 });
+    await button(page, 'Run').click();
+  }
+  await expect(lab.node('node-2')).toContainText('token issued', { timeout: 60_000 });
+  await save('forming', await capture(page));
   await sweep(name);
 });
 

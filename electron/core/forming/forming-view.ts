@@ -2,7 +2,7 @@ import type { Forming, FormingStep, JoinMistake, NextStep, NodeJoin } from '../.
 import type { LabView } from '../../../shared/model/lab.ts';
 import { formatRemedyCommand } from '../../../shared/verdict/remedy.ts';
 import { hasJoined, hasOwnServer } from '../recipes/by-hand.ts';
-import { findMistake, type FoundMistake } from './mistakes.ts';
+import { findMistake, type FoundMistake, isHalfMember } from './mistakes.ts';
 import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
 import { hasOwnCluster, isStepDone, listNeededValues, type Progress } from './progress.ts';
 import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
@@ -233,8 +233,7 @@ function findWayOut(
       explanation: '',
       command: remedy.command,
     });
-  const isHalfMember = view.members.some((one) => (one.node ?? one.name) === subject) && !hasJoined(view, subject);
-  if (kind === 'failed-command' && hasFailedBefore !== true && !isHalfMember) return null;
+  if (kind === 'failed-command' && hasFailedBefore !== true && !isHalfMember(view, subject)) return null;
   // A fault of the links ends without any change to the node.
   if (kind !== 'second-cluster' && view.networks.some(({ links = [] }) => links.length > 0)) return null;
   const erased =

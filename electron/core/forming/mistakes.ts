@@ -31,10 +31,20 @@ interface Facts {
 /** The exit codes of `timeout`, and of a program after Ctrl+C, SIGKILL or SIGTERM. */
 const interruptedExitCodes = [124, 130, 137, 143];
 
-/** Finds the mistake that matters most: a second cluster, then the newest failed command, then a node that is stuck. */
+/**
+ * Finds the mistake that matters most: a second cluster, then the newest failed command, then a node that is stuck. A
+ * member that is half way in comes before all of them, because it can keep the cluster from accepting any other.
+ */
 export function findMistake(facts: Facts): FoundMistake | null {
-  return findSecondCluster(facts) ?? findFailedCommand(facts) ?? findStuckNode(facts) ?? findLoggedRefusal(facts);
+  const found = [findSecondCluster, findFailedCommand, findStuckNode, findLoggedRefusal].flatMap(
+    (find) => find(facts) ?? [],
+  );
+  return found.find(({ node }) => isHalfMember(facts.view, node)) ?? found[0] ?? null;
 }
+
+/** Whether the product lists a node whose join has not come to an end. */
+export const isHalfMember = (view: LabView, node: string): boolean =>
+  view.members.some((one) => (one.node ?? one.name) === node) && !hasJoined(view, node);
 
 function findSecondCluster({ plan, view }: Facts): FoundMistake | null {
   const node = plan.nodes.find((name) => hasOwnCluster(view, name));

@@ -3,11 +3,11 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { hasJoined, memberMarkerFile } from '../recipes/by-hand.ts';
 import { formatCommandLine } from '../steps/command-line.ts';
-import type { IssuedToken } from '../steps/guide.ts';
 import type { NodeCommand } from '../steps/step.ts';
 import { askNodes } from './ask-nodes.ts';
 import { listCommands, type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
 import { parseTypedCommands, printTypedCommandsLine, type TypedCommand } from './typed-commands.ts';
+import type { IssuedToken } from '../steps/guide-step.ts';
 
 /** What the nodes show of a paused plan, beside the lab's view. */
 export interface Progress {

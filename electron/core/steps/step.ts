@@ -2,7 +2,7 @@ import type { PowerChange } from '../../../shared/model/history.ts';
 import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeAddress } from '../../../shared/model/node.ts';
-import type { GuideStep } from './guide.ts';
+import type { GuideStepOf } from './guide-step.ts';
 
 /**
  * One argument of a command: literal text, or a reference to the trimmed output of an earlier command, by the name of
@@ -63,7 +63,7 @@ export interface NodeCommand {
    */
   readonly expectsFailure?: true;
   /** The step of the product's guide that the command belongs to. Missing for Quorate's plumbing. */
-  readonly guide?: GuideStep;
+  readonly guide?: GuideStepOf<NodeCommand>;
   /** Set on the command that stands for its `guide` step in a list. */
   readonly isMain?: true;
   /** For a script: returns the line in it that runs the product, with the values that are known. */

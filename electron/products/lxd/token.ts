@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import type { IssuedToken } from '../../core/steps/guide.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
+import type { IssuedToken } from '../../core/steps/guide-step.ts';
 
 /**
  * Finds a node's token in the output of `cluster list-tokens --format csv`, whose first columns are the name and the

@@ -148,6 +148,7 @@ export const walkthroughWords = {
     actionLead: {
       node: 'This affects every node of the lab.',
       disk: 'Only the data of the lab is affected, never the disk of this computer.',
+      form: 'The nodes that are not members yet join the cluster.',
       'add-member': 'A new node joins the cluster.',
       'remove-member': 'The node leaves the cluster, and its data is removed.',
       'replace-member': 'The node and its data are removed, and an empty one with its name joins.',

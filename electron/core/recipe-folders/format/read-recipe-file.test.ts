@@ -28,7 +28,19 @@ it('fills in all defaults of the smallest recipe', () => {
   });
   expect(databases).toMatchObject([{ id: 'db', title: 'db', short: 'db', service: null, words: { leader: 'leader' } }]);
   expect(bootstrap).toEqual([
-    { title: 'Start', run: 'start-it', check: false, on: 'node', user: null, save: null, retry: false, timeout: 60 },
+    {
+      title: 'Start',
+      run: 'start-it',
+      check: false,
+      explanation: '',
+      done: null,
+      readOnly: false,
+      on: 'node',
+      user: null,
+      save: null,
+      retry: false,
+      timeout: 60,
+    },
   ]);
 });
 

@@ -48,6 +48,8 @@ export async function performWalkthroughAction(
         await client.call('disk.break', { lab, nodes: [...nodes], fault: action.fault, force: action.force }),
       );
     }
+    case 'form':
+      return awaitRun(await client.call('lab.finish', { lab, form: true }));
     case 'add-member':
       return awaitRun(
         await client.call('member.add', { lab, ...(action.zone === undefined ? {} : { zone: action.zone }) }),

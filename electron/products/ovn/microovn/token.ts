@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
-import type { IssuedToken } from '../../../core/steps/guide.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import { tryParseJson } from '../../../lib/state/state-file.ts';
 import { clusterDatabase } from './commands.ts';
+import type { IssuedToken } from '../../../core/steps/guide-step.ts';
 
 /** Builds the query for a node's unused token. MicroOVN has no command that lists tokens. */
 export function buildTokenQuery(executingNode: string, node: string): NodeCommand {

@@ -25,7 +25,7 @@ function listCodes({
     (node) => ({ node, id: node, state, labels: {}, attachedNetworks: [], since: 0 }) as unknown as FoundNode,
   );
   const listing = { nodes, networks: [], listingErrors: [] };
-  const request = { name: 'a', recipe: 'microovn', nodes: 2, memoryMiB: 256, settings: {} };
+  const request = { name: 'a', recipe: 'microovn', nodes: 2, memoryMiB: 256, settings: { form: formsCluster } };
   const members = [{ name: 'node-1', role: 'voter', answers: true }];
   const observations = {
     databases: [],
@@ -48,7 +48,7 @@ function listCodes({
     now: 60_000,
   });
   const context = {
-    resources: { listing, request, recipe: { formsCluster: () => formsCluster } },
+    resources: { listing },
     observers: isSetUpElsewhere ? { openRunWatch: { warning: { code: 'change/running' } } } : null,
     observations,
     isDeploy,

@@ -20,13 +20,13 @@ export function listObservedWarnings(view: LabView, context: Context): readonly 
  * user has taken out of the cluster.
  */
 export function isIntended({ code, node = '', unfinished }: Warning, view: LabView, context: Context): boolean {
-  const { resources, observers, isDeploy, currentAndFormerMembers } = context;
+  const { observers, isDeploy, currentAndFormerMembers } = context;
   // A new voter counts towards the quorum before it can vote, and the nodes' first responses arrive in any order.
   if (code === 'database/no-quorum' && isDeploy) return !hasFaultDuringDeploy(view);
   const isAboutSetUp = unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
   const isSetUpElsewhere = observers?.openRunWatch?.warning?.code === 'change/running' && view.state !== 'complete';
   if (view.runId !== null || isSetUpElsewhere) return isAboutSetUp;
-  const isFormedByHand = !shouldFormCluster(resources.request) || observers?.formingWatch?.state != null;
+  const isFormedByHand = !shouldFormCluster(view.request) || observers?.formingWatch?.state != null;
   // A former member has been removed on purpose.
   if (code === 'node/not-a-member') return isFormedByHand || currentAndFormerMembers.has(node);
   // While the user is still joining nodes by hand, the number of voters is not final.

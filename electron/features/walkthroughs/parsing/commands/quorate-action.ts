@@ -17,6 +17,7 @@ const availableVerbs = [
   ...nodeActions,
   'restore',
   'member',
+  'finish',
   'do',
   'drill',
   'link',
@@ -95,6 +96,7 @@ function parseArguments(verb: string, subcommand: string, args: string[]): Parse
       : { verb: 'node', action: nodeAction, node };
   }
   if (verb === 'member') return parseMember(subcommand, args);
+  if (verb === 'finish') return args.join(' ') === '--form' ? { verb: 'form' } : 'Use `quorate finish $lab --form`.';
   if (verb === 'disk') return parseDisk(args);
   if (verb === 'capture') return parseCapture(args);
   if (verb === 'link') return parseLinkArguments(args);

@@ -1,0 +1,176 @@
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import type { LabView } from '../../shared/model/lab.ts';
+import { createReplica, type Replica } from '../../shared/model/replica.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { buildSamplePlanInput, runningSampleListing, sampleNodeNames } from '../../test/fakes/products/plans.ts';
+import { buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
+import { cluster, database } from '../../test/fakes/shared/replicas.ts';
+import { buildForming } from '../core/forming/forming-view.ts';
+import { planPaused } from '../core/forming/paused-plan.ts';
+import type { Progress } from '../core/forming/progress.ts';
+import type { TypedCommand } from '../core/forming/typed-commands.ts';
+import { formatTypedText } from '../core/forming/typed-text.ts';
+import { recipes } from './index.ts';
+import { readLxdToken } from './lxd/token.ts';
+import { readMicroovnToken } from './ovn/microovn/token.ts';
+
+const observed = { source: '', observedAt: 0, answers: true };
+const leader = cluster(['up']).replicas[0] as Replica;
+
+/** Builds the view of three nodes, of which only these have a server. */
+function buildView(servers: Readonly<Record<string, Partial<Replica>>> = {}): LabView {
+  const replicas = sampleNodeNames.map((node) =>
+    node in servers
+      ? {
+          ...leader,
+          node,
+          leader: node,
+          servers: [{ id: node, address: node, node }],
+          serverId: node,
+          ...servers[node],
+        }
+      : createReplica({ node, kind: 'none', ...observed }),
+  );
+  return buildViewWithLinkFaults([database(replicas)], []);
+}
+
+function plan(kind: string, view: LabView) {
+  const recipe = recipes.get(kind);
+  if (recipe === undefined) throw new Error(`There is no recipe ${kind}.`);
+  const lab = buildSamplePlanInput(kind, { resources: runningSampleListing, view }, { form: false });
+  return planPaused({ ...lab, recipe, view, pendingNodes: sampleNodeNames });
+}
+
+function form(kind: string, view: LabView, progress: Partial<Progress> = {}) {
+  const empty = {
+    passedProbes: new Set<string>(),
+    tokens: new Map(),
+    values: new Map(),
+    typedCommands: [],
+    firewallRules: [],
+  };
+  const state = {
+    statusCommand: 'status',
+    nodesWithoutReplica: [],
+    startingNodes: [],
+    progress: { ...empty, ...progress },
+  };
+  return buildForming({ ...state, plan: plan(kind, view) }, view);
+}
+
+describe.for([...recipes.keys()])('%s, formed by hand', (kind) => {
+  it('has steps for every node, each with a command and an explanation, and none that creates a container', () => {
+    const { guide, steps } = plan(kind, buildView());
+    expect(new Set(guide.map(({ subject }) => subject))).toEqual(new Set(sampleNodeNames));
+    expect(
+      guide.filter(({ explanation, commands }) => explanation === '' || !commands.some(({ isMain }) => isMain)),
+    ).toEqual([]);
+    expect(guide.filter(({ node, commands }) => commands.some((command) => command.node !== node))).toEqual([]);
+    expect(steps.filter((step) => ['image', 'networks', 'nodes', 'copy'].includes(step.kind))).toEqual([]);
+  });
+});
+
+const secret = 'c'.repeat(64);
+const token = Buffer.from(JSON.stringify({ secret, fingerprint: 'f'.repeat(64) })).toString('base64');
+const withToken: Partial<Progress> = {
+  passedProbes: new Set(['add:node-2']),
+  tokens: new Map([['add:node-2', { text: token, expiresAt: 5000 }]]),
+  values: new Map([['token:node-2', token]]),
+};
+const failure = (node: string, text: string, output: string, exitCode = 1): TypedCommand => ({
+  node,
+  text,
+  output,
+  exitCode,
+  at: 1,
+});
+
+it('follows the node that was bootstrapped first', () => {
+  expect(form('microovn', buildView({ 'node-2': {} }))).toMatchObject({
+    steps: [{ title: 'Bootstrap node-2', isDone: true }, {}, {}, {}, { shown: 'microovn cluster join TOKEN' }],
+    next: { node: 'node-2', command: 'microovn cluster add node-1' },
+  });
+});
+
+it('has the token in the next command, and nowhere else', () => {
+  const forming = form('microovn', buildView({ 'node-1': {} }), withToken);
+  expect(forming?.next.command).toBe(`microovn cluster join ${token}`);
+  expect(forming?.nodes[1]).toEqual({
+    node: 'node-2',
+    state: 'token-issued',
+    token: { from: 'node-1', expiresAt: 5000 },
+  });
+  expect(JSON.stringify({ ...forming, next: { ...forming?.next, command: '' } })).not.toContain(token.slice(0, 20));
+});
+
+it('replaces a token whose text it has not seen', () => {
+  const { command } = form('microovn', buildView({ 'node-1': {} }), { ...withToken, values: new Map() })?.next ?? {};
+  expect(command).toMatch(/^ovsdb-client transact .*"delete".* &&\nmicroovn cluster add node-2$/);
+});
+
+it('tells a refused join as one mistake, and goes on with that node', () => {
+  const typed = failure(
+    'node-3',
+    `bash -c 'sudo microovn cluster join ${token}'`,
+    'Error: SAN does not contain join token name',
+  );
+  const forming = form('microovn', buildView({ 'node-1': {} }), { ...withToken, typedCommands: [typed] });
+  expect(forming).toMatchObject({
+    mistake: {
+      title: 'node-3 could not join',
+      meaning: expect.stringContaining('not created for node-3'),
+      quote: { text: typed.output },
+    },
+    next: { title: 'Create a token for node-3' },
+  });
+  expect(forming?.mistake?.command).not.toContain(token);
+});
+
+it.for(['microovn status', 'microovn cluster list', 'ls join'])('takes no failure of `%s` for a mistake', (text) => {
+  const typedCommands = [failure('node-3', text, 'Error: Database is not yet initialized')];
+  expect(form('microovn', buildView({ 'node-1': {} }), { typedCommands })?.mistake).toBeUndefined();
+});
+
+it('opens a firewall first, and resets a node whose command has failed twice', () => {
+  const typed = failure('node-2', 'lxd init --preseed', '', 124);
+  const view = buildView({ 'node-1': {} });
+  const firewallRules = [{ node: 'node-1', rule: '-A INPUT -p tcp --dport 8443 -j DROP' }];
+  expect(form('lxd', view, { typedCommands: [typed], firewallRules })).toMatchObject({
+    mistake: { meaning: expect.stringContaining('interrupted') },
+    next: { kind: 'repair', node: 'node-1', command: 'iptables -D INPUT -p tcp --dport 8443 -j DROP' },
+  });
+  expect(form('lxd', view, { typedCommands: [typed, typed] })?.next).toMatchObject({ kind: 'reset', node: 'node-2' });
+});
+
+it('names a second cluster in the headline, and a cluster of one member without a warning colour', () => {
+  const getVerdict = (view: LabView) =>
+    computeVerdict({ ...view, forming: form('microovn', view) ?? undefined } as LabView, 0);
+  const foreign = { foreign: true, kind: 'spare', leads: false, votes: false } as const;
+  expect(getVerdict(buildView({ 'node-1': {}, 'node-3': foreign }))).toMatchObject({
+    text: 'Two separate clusters',
+    mark: 'warn',
+  });
+  expect(getVerdict(buildView({ 'node-1': {} }))).toMatchObject({
+    text: 'One member, no redundancy',
+    background: 'none',
+  });
+});
+
+it('types a value that a step generates as a shell variable', () => {
+  const { commands = [] } = plan('postgres', buildView()).guide.find(({ title }) => title === 'Create the roles') ?? {};
+  const text = formatTypedText(commands, new Map([['replicator-password', 'old']]));
+  expect(text).toMatch(
+    /^replicator_password=\$\(openssl rand -hex 16\) &&\n[^]*<<EOF &&\n\*:\*:\*:replicator:\$\{replicator_password\}\nEOF\n/,
+  );
+});
+
+it("finds MicroOVN's token by its hash, and LXD's with its expiry", () => {
+  const row = { secret_hash: createHash('sha256').update(secret).digest('hex'), expires: 0 };
+  const rows = JSON.stringify([{ rows: [row] }]);
+  expect(readMicroovnToken(rows, ['other', `${token}\r\n`])).toEqual({ text: token, expiresAt: null });
+  expect(readMicroovnToken(rows, ['other'])?.text).toBeNull();
+  expect(readMicroovnToken('[{"rows":[]}]', [token])).toBeNull();
+  const text = Buffer.from('{"expires_at":"2027-01-01T00:00:00Z"}').toString('base64');
+  expect(readLxdToken(`node-20,x\nnode-2,${text},soon\n`, 'node-2')).toEqual({ text, expiresAt: Date.UTC(2027, 0, 1) });
+});
