@@ -14,6 +14,7 @@ import { formatTypedText } from '../core/forming/typed-text.ts';
 import { recipes } from './index.ts';
 import { readLxdToken } from './lxd/token.ts';
 import { readMicroovnToken } from './ovn/microovn/token.ts';
+import { findFounder } from '../core/recipes/by-hand.ts';
 
 const observed = { source: '', observedAt: 0, answers: true };
 const leader = cluster(['up']).replicas[0] as Replica;
@@ -39,7 +40,7 @@ function plan(kind: string, view: LabView) {
   const recipe = recipes.get(kind);
   if (recipe === undefined) throw new Error(`There is no recipe ${kind}.`);
   const lab = buildSamplePlanInput(kind, { resources: runningSampleListing, view }, { form: false });
-  return planPaused({ ...lab, recipe, view, pendingNodes: sampleNodeNames });
+  return planPaused({ ...lab, recipe, view, pendingNodes: sampleNodeNames }, findFounder(view.databases[0]));
 }
 
 function form(kind: string, view: LabView, progress: Partial<Progress> = {}) {

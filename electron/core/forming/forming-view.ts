@@ -6,6 +6,7 @@ import { findMistake, type FoundMistake, isHalfMember } from './mistakes.ts';
 import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
 import { hasOwnCluster, isStepDone, listNeededValues, type Progress } from './progress.ts';
 import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 
 /** A paused plan, and how far the lab has come in it. */
 export interface FormingState {
@@ -39,24 +40,35 @@ export function listOpenSteps({ plan, progress }: FormingState, view: LabView): 
 /** Lists the running nodes of a plan that are not members yet, or have a server that is still on its way. */
 export function listArrivingNodes({ nodes }: PausedPlan, view: LabView): readonly string[] {
   const replicas = view.databases.flatMap((database) => database.replicas);
-  const isOnItsWay = (node: string) =>
+  const lacksServer = (node: string) =>
     replicas.some(
-      (one) =>
-        one.node === node &&
-        (['joining', 'candidate', 'stopped'].includes(one.kind) ||
-          (one.kind === 'standby' && (one.sync?.connected ?? one.connected) === false)),
+      (one) => one.node === node && (isOnItsWay(one) || one.kind === 'candidate' || one.kind === 'stopped'),
     );
   return view.nodes
     .filter(({ name, state, client }) => nodes.includes(name) && state === 'running' && client !== true)
     .map(({ name }) => name)
-    .filter((name) => !hasJoined(view, name) || isOnItsWay(name));
+    .filter((name) => !hasJoined(view, name) || lacksServer(name));
+}
+
+const isOnItsWay = ({ kind, sync, connected }: Replica): boolean =>
+  kind === 'joining' || (kind === 'standby' && (sync?.connected ?? connected) === false);
+
+/** Lists the nodes that should be members by now: they have no step left, or a server that is trying to join. */
+export function listOverdueNodes(state: FormingState, view: LabView): readonly string[] {
+  const openSteps = listOpenSteps(state, view);
+  const replicas = view.databases.flatMap((database) => database.replicas);
+  const isTrying = (name: string) => replicas.some((one) => one.node === name && one.answers && isOnItsWay(one));
+  return listArrivingNodes(state.plan, view).filter(
+    (node) => isTrying(node) || openSteps.every(({ subject }) => subject !== node),
+  );
 }
 
 /** Lists the nodes whose servers are not expected to work yet. */
-export const listWaitingNodes = (state: FormingState, view: LabView): readonly string[] => [
-  ...listOpenSteps(state, view).map(({ subject }) => subject),
-  ...state.startingNodes,
-];
+export function listWaitingNodes(state: FormingState, view: LabView): readonly string[] {
+  const overdue = listOverdueNodes(state, view);
+  const withSteps = listOpenSteps(state, view).map(({ subject }) => subject);
+  return [...withSteps.filter((node) => !overdue.includes(node)), ...state.startingNodes];
+}
 
 /** Whether every step's result exists, and every node has arrived. */
 export const isFormed = (state: FormingState, view: LabView): boolean =>
@@ -153,7 +165,7 @@ function chooseNext(
   mistake: FoundMistake | null,
 ): NextStep {
   const { plan, progress } = state;
-  const wayOut = mistake === null ? null : findWayOut(state, view, openSteps, mistake);
+  const wayOut = mistake === null ? null : findWayOut(state, view, mistake);
   if (wayOut !== null) return wayOut;
   const step = chooseStep(plan, openSteps, mistake?.node);
   if (step === undefined) {
@@ -212,7 +224,6 @@ function chooseStep(
 function findWayOut(
   { plan, progress }: FormingState,
   view: LabView,
-  openSteps: readonly GuidedCommands[],
   { kind, node: subject, hasFailedBefore, warning }: FoundMistake,
 ): NextStep | null {
   const isInvolved = (node: string) => node === subject || hasJoined(view, node);
@@ -225,8 +236,7 @@ function findWayOut(
       command: `iptables ${blocking.rule.replace(/^-A/, '-D')}`,
     });
   const [remedy] = warning?.remedies ?? [];
-  const hasOpenStep = openSteps.some((step) => step.subject === subject);
-  if (remedy?.do === 'type' && remedy.node !== undefined && !hasOpenStep)
+  if (remedy?.do === 'type' && remedy.node !== undefined)
     return buildCommandStep('repair', `Repair ${remedy.node}`, {
       node: remedy.node,
       subject,

@@ -7,12 +7,15 @@ import { getAuxiliaryRole } from '../../engines/labels.ts';
 import { deriveLabSubnets } from '../../engines/subnets.ts';
 import { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import { PolledSource } from '../observers/polled-source.ts';
-import { memberMarkerFile } from '../recipes/by-hand.ts';
+import { memberMarkerFile, findFounder } from '../recipes/by-hand.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { isFormed, listOpenSteps, type FormingState, listArrivingNodes } from './forming-view.ts';
+import { isFormed, type FormingState, listOverdueNodes } from './forming-view.ts';
 import { planPaused } from './paused-plan.ts';
 import { readMarkers, readProgress } from './progress.ts';
 import { isJoinedByHand } from './typed-commands.ts';
+import { askNodes } from './ask-nodes.ts';
+import { formatCommandLine } from '../steps/command-line.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 
 /** A running lab, as far as its forming depends on it. */
 export interface WatchedLab {
@@ -64,7 +67,7 @@ export async function readFormingState(
   // The nodes exist, so no step that names an image is left.
   const otherImages = new Map(recipe.auxiliaryImages?.map((folder) => [folder, '']));
   const lab = { recipe, request, subnets, image: '', otherImages, resources, view, pendingNodes };
-  const plan = planPaused(lab, earlier?.plan.founder);
+  const plan = planPaused(lab, await readFounder(engine, lab, earlier?.plan.founder));
   const isSamePlan = earlier?.plan.founder === plan.founder;
   const progress = await readProgress(engine, resources.nodes, {
     plan,
@@ -78,6 +81,22 @@ export async function readFormingState(
     view.databases.every(({ id }) => rules[id]?.getsServer?.(node, 0) === false),
   );
   return { plan, progress, statusCommand, nodesWithoutReplica, startingNodes: [] };
+}
+
+/**
+ * Returns the node that has created the cluster, or null. A primary says more than the leader of its manager's store.
+ */
+async function readFounder(
+  engine: Engine,
+  { recipe, resources, view }: WatchedLab,
+  presumed?: string,
+): Promise<string | null> {
+  const founder = findFounder(view.databases.find((one) => !hasElections(one)) ?? view.databases[0], presumed);
+  if (founder !== null) return founder;
+  const probes = resources.nodes.flatMap(({ node }) => recipe.buildFounderProbe?.(node) ?? []);
+  const questions = probes.map((probe) => ({ node: probe.node, line: formatCommandLine(probe) }));
+  const answers = await askNodes(engine, resources.nodes, questions);
+  return questions.find((question) => typeof answers.get(question) === 'string')?.node ?? null;
 }
 
 /**
@@ -101,7 +120,7 @@ export async function markAsFormed(
 export class FormingWatch extends PolledSource {
   #lab: WatchedLab | null = null;
   #state: FormingState | null = null;
-  /** For each node that is still on its way although it has no step left: since when that is so. */
+  /** For each node that should be a member by now: since when that is so. */
   #doneSince = new Map<string, Millis>();
   #refusal: string | null = null;
   #hasRead = false;
@@ -162,10 +181,7 @@ export class FormingWatch extends PolledSource {
         await markAsFormed(engine, lab, state.plan.nodes);
         this.#markers.clear();
       }
-      const openSteps = state === null ? [] : listOpenSteps(state, lab.view);
-      const doneNodes = (state === null ? [] : listArrivingNodes(state.plan, lab.view)).filter((node) =>
-        openSteps.every(({ subject }) => subject !== node),
-      );
+      const doneNodes = state === null ? [] : listOverdueNodes(state, lab.view);
       this.#doneSince = new Map(doneNodes.map((node) => [node, this.#doneSince.get(node) ?? now()]));
       const startingNodes = doneNodes.filter((node) => now() - (this.#doneSince.get(node) ?? 0) < startMs);
       this.#state = state && { ...state, startingNodes };

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
-import { findFounder, formParameter, hasJoined, hasOwnServer } from '../recipes/by-hand.ts';
+import { formParameter, hasJoined, hasOwnServer } from '../recipes/by-hand.ts';
 import type { LabContext } from '../recipes/lab.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import type { GuideStep } from '../steps/guide.ts';
@@ -43,13 +43,13 @@ export const listCommands = (steps: readonly Step[]): readonly NodeCommand[] =>
 /**
  * Returns the recipe's own plan for the pending nodes, as if none of its guided steps had run. The plan follows the
  * user: it begins with the node that has created the cluster, and continues with those that have come furthest.
- * @param presumedFounder the founder of the previous plan
+ * @param knownFounder null if no node has begun to create the cluster
  * @throws LabError if the recipe refuses to add a node now
  */
-export function planPaused(lab: UnformedLab, presumedFounder?: string): PausedPlan {
+export function planPaused(lab: UnformedLab, knownFounder: string | null): PausedPlan {
   const { recipe, view, pendingNodes, request } = lab;
   const allNodes = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-  const founder = findFounder(view.databases[0], presumedFounder) ?? allNodes[0] ?? '';
+  const founder = knownFounder ?? allNodes[0] ?? '';
   const rank = (node: string) => (node === founder ? 0 : hasJoined(view, node) ? 1 : hasBegun(view, node) ? 2 : 3);
   const ordered = pendingNodes.toSorted((a, b) => rank(a) - rank(b) || compareNames(a, b));
   const isAddition = pendingNodes.length < allNodes.length;

@@ -117,6 +117,11 @@ export interface Recipe {
    */
   buildIdleWaitCommand?(node: string): NodeCommand;
   /**
+   * Returns a command that succeeds if a user has created the cluster's files on this node. Needed if the observer only
+   * sees them once a server has started.
+   */
+  buildFounderProbe?(node: string): NodeCommand;
+  /**
    * For databases whose replicas are promoted manually: returns the ids of the databases in which a node accepts writes
    * as soon as it starts, whatever the other nodes do.
    * @param readFile reads a file of that node, or returns null if the file does not exist

@@ -64,7 +64,7 @@ export async function buildJoinSteps(
   await refuseDuringRecovery(deps, request.name);
   const { image, buildSteps, isInUse } = await chooseImage(deps, lab);
   if (view !== null && shouldFormCluster(lab.request)) assertNodeCanJoin(view);
-  const recipeSteps = recipe.planAddMember({ ...labState, image, node, zone, memberName });
+  const recipeSteps = recipe.planAddMember({ ...labState, image, node, zone, memberName, isStepByStep });
   const plan = withNodeZones(
     isStepByStep === true ? pauseBeforeJoin(recipeSteps) : recipeSteps,
     new Map([[node, zone]]),

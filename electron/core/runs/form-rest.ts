@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { labelKeys } from '../../engines/labels.ts';
-import { buildForming, listOpenSteps, type FormingState } from '../forming/forming-view.ts';
+import { buildForming, listOpenSteps, type FormingState, listArrivingNodes } from '../forming/forming-view.ts';
 import { markAsFormed, readFormingState } from '../forming/forming-watch.ts';
 import { isGuidedStep, listCommands, type GuidedCommands } from '../forming/paused-plan.ts';
 import { commandsStep } from '../recipes/commands.ts';
@@ -77,7 +77,22 @@ function buildRemainingSteps(state: FormingState, view: LabView): readonly Step[
     const value = progress.values.get(capture?.name ?? '');
     return capture === undefined || value === undefined ? [] : [{ capture, value }];
   });
-  return [...cleanUpSteps, ...withoutDoneSteps(plan.steps, leftSteps)].map((step) => ({ ...step, knownValues }));
+  // The recipe's own waits do not expect what a user may have done, such as creating a second cluster.
+  const lastStep: Step = {
+    kind: 'wait',
+    id: 'all-members',
+    title: 'Wait until every node is a member',
+    timeout: 30_000,
+    unmet: (current) => {
+      const [node] = listArrivingNodes(plan, current);
+      return node === undefined ? null : `${node} is not a working member`;
+    },
+    exportedCommands: [],
+  };
+  return [...cleanUpSteps, ...withoutDoneSteps(plan.steps, leftSteps), lastStep].map((step) => ({
+    ...step,
+    knownValues,
+  }));
 }
 
 /** A node that the card would reset gets another attempt, as long as it has a step left and no cluster of its own. */

@@ -10,7 +10,7 @@ import {
 } from '../../../core/recipes/database-health.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
 import { getRemovalConsent, noConsent } from '../../../core/recipes/losses.ts';
-import type { CurrentLabState } from '../../../core/recipes/lab.ts';
+import type { CurrentLabState, JoinRequest } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { planPacketStepAfterJoin } from '../packet.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
@@ -45,7 +45,7 @@ import { getObservedSettings } from './observed-settings.ts';
  * For the join, an existing member (the peer) runs `pcs cluster node add`, which changes Corosync's configuration on
  * all nodes. That command is skipped if an interrupted run has already added the node to the configuration.
  */
-export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
+export function planPacemakerAddNode(lab: OvnLab & JoinRequest): readonly Step[] {
   const { request, subnets, node } = lab;
   const settings = getObservedSettings(lab);
   assertCanIssueCertificate(getPacemakerSettings(request), settings, node);
@@ -64,7 +64,6 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   assertMembersReachable(lab, corosyncNodes, node);
   const membersAfterJoin = [...new Set([...corosyncNodes, node])].toSorted();
   const planJoin = (): readonly Step[] => [
-    ...pacemakerTlsSteps(settings, [labNode], /* isNewCluster */ false),
     ...pcsAuthSteps(peer, [labNode], { isByHand: lab.byHand !== undefined }),
     {
       ...pacemakerJoinStep(peer, labNode),
@@ -81,16 +80,24 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
     ...copyCorosyncConfSteps(peer, listNodesWithoutCorosyncConf(lab, corosyncNodes)),
     startPacemakerStep([node]),
   ];
+  const clientSteps = [
+    ...planBalancerUpdate(lab, `Add ${node} to HAProxy`, membersAfterJoin, {
+      serversOnRollback: [...corosyncNodes].toSorted(),
+    }),
+    startOvnClientsStep(lab, [labNode], settings),
+  ];
+  // As in a lab that is formed by hand, the user only types what concerns Pacemaker, so the rest comes first.
+  const isByHand = lab.isStepByStep === true || lab.byHand !== undefined;
+  const [stepsBeforeJoin, stepsAfterJoin] = isByHand ? [clientSteps, []] : [[], clientSteps];
   return [
     // A Pacemaker constraint outlives the removal of its node, so it could promote the new, empty node of the same
     // name. The guard checks for that, and cannot be overridden here, because adding a node has no `force`.
     ...staleTakeoverGuardSteps(lab.view, [node], noConsent),
     nodesStep(request, [labNode], pacemakerMember(lab)),
+    ...(corosyncNodes.has(node) ? [] : pacemakerTlsSteps(settings, [labNode], /* isNewCluster */ false)),
+    ...stepsBeforeJoin,
     ...(corosyncNodes.has(node) ? planRestOfJoin() : planJoin()),
-    ...planBalancerUpdate(lab, `Add ${node} to HAProxy`, membersAfterJoin, {
-      serversOnRollback: [...corosyncNodes].toSorted(),
-    }),
-    startOvnClientsStep(lab, [labNode], settings),
+    ...stepsAfterJoin,
     // A cluster that the user has formed may have no databases to wait for.
     ...(hasDatabaseResource(lab) ? planChassisChecks(lab, peer, membersAfterJoin) : []),
   ];

@@ -189,6 +189,19 @@ const chooseGuideResult = (lab: OvnLab, labNode: RaftServerNode, serverNodes: re
     ? bootstrapOf
     : joinOf;
 
+/** Returns a shell line that succeeds if a chassis has the address or the name of each of these servers. */
+export const formatKnowsServersLine = (serverNodes: readonly RaftServerNode[]): string =>
+  serverNodes
+    .map(
+      ({ node, addressByRole }) =>
+        `ovs-vsctl get open_vswitch . external_ids:ovn-remote | grep -qF -e :${addressByRole.mgmt}: -e :${node}`,
+    )
+    .join(' && ');
+
+/** Builds the probe for a file from `create-cluster`. One from `join-cluster` has no cluster ID until it has joined. */
+export const buildRaftFounderProbe = (node: string): NodeCommand =>
+  shellProbe(node, raftDatabases.map((database) => `ovsdb-tool db-cid ${getRaftDatabaseFile(database)}`).join(' || '));
+
 const formatRunsLine = (services: readonly Service[]): string =>
   services.map(({ unit }) => `systemctl -q is-active ${unit} && systemctl -q is-enabled ${unit}`).join(' && ');
 
@@ -250,7 +263,7 @@ function buildChassisChain(
     ...chooseGuideResult(lab, labNode, serverNodes)(node, 'chassis'),
     title: `Make ${node} a chassis`,
     explanation: `Tells Open vSwitch where the databases and the tunnels' end are, and starts OVN's daemons.`,
-    probe: shellProbe(node, `ovs-vsctl get open_vswitch . external_ids:ovn-remote && ${formatRunsLine(services)}`),
+    probe: shellProbe(node, `${formatKnowsServersLine(serverNodes)} && ${formatRunsLine(services)}`),
     isDone: onlyByProbe,
   };
   const setUpCommand = buildRaftChassisCommand(labNode, serverNodes, settings);

@@ -20,7 +20,7 @@ import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
-import { planOvnRaftDeploy, readOvnRaftSettings } from './deploy.ts';
+import { planOvnRaftDeploy, readOvnRaftSettings, buildRaftFounderProbe } from './deploy.ts';
 import { planOvnRaftAddNode, planOvnRaftRemoveNode } from './resize.ts';
 import { hasRaftServers } from './servers.ts';
 import { getNodeTlsFiles } from '../client/tls-files.ts';
@@ -138,6 +138,7 @@ export const ovnRaft = defineRecipe({
     const rule = { getsServer: (node: string) => hasRaftServers(request, node) };
     return { nb: rule, sb: rule };
   },
+  buildFounderProbe: buildRaftFounderProbe,
   planAddMember: planOvnRaftAddNode,
   planRemoveMember: planOvnRaftRemoveNode,
   actions: [

@@ -22,7 +22,7 @@ import {
   type RaftOvnDatabase,
 } from './commands.ts';
 import { buildDemoSwitchArgs, getDemoPortName } from '../workloads/demo-ports.ts';
-import { buildRaftMemberChain, ovnRaftHealthStep, readOvnRaftSettings } from './deploy.ts';
+import { buildRaftMemberChain, ovnRaftHealthStep, readOvnRaftSettings, formatKnowsServersLine } from './deploy.ts';
 import { hasRaftServers, filterServerNodes } from './servers.ts';
 import { certificateAuthorityNode, certificateSteps } from './tls.ts';
 import type { RemovalRequest } from '../../../core/recipes/lab.ts';
@@ -34,6 +34,8 @@ import { buildEditRemotesCommand, type ServerChange } from './edit-remotes.ts';
 import { adoptRunScriptsStep } from './run-scripts.ts';
 import { hasOlderImage, serviceCommand, type KnownNodes } from '../../../core/recipes/service-commands.ts';
 import { chooseJoinTransport, withObservedAddresses } from './observed-addresses.ts';
+import { guided, joinOf, onlyByProbe } from '../../../core/steps/guide.ts';
+import { shellProbe } from '../../../core/recipes/by-hand.ts';
 
 /**
  * Plans the addition of a node to an `ovn-raft` lab. The node is created, gets its certificate if the lab uses TLS, and
@@ -80,7 +82,19 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
             : []),
           ...buildRaftMemberChain(lab, labNode, allServers, hasRunBefore),
         ],
-        ...nodesToUpdate.map((other) => buildAddressUpdateCommands(view.nodes, other.node, addition)),
+        ...nodesToUpdate.map((other) =>
+          guided(
+            {
+              ...joinOf(node, `tell-${other.node}`),
+              title: `Tell ${other.node} about ${node}`,
+              explanation: `The clients on ${other.node} only try the servers in their list, so it needs the new one.`,
+              probe: shellProbe(other.node, formatKnowsServersLine([labNode])),
+              isDone: onlyByProbe,
+            },
+            buildAddressUpdateCommands(view.nodes, other.node, addition),
+            0,
+          ),
+        ),
       ],
       {
         timeout: 30_000,

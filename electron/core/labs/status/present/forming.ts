@@ -8,6 +8,8 @@ import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import { isAboutWaitingNode } from '../../../forming/mistakes.ts';
 import { listWriteRequirements } from '../../../../../shared/verdict/can-write.ts';
 import { listObstacles } from '../../../../../shared/verdict/write-requirements.ts';
+import { omitKeys } from '../../../../../shared/omit-keys.ts';
+import type { NodeEvidence } from '../../../../../shared/model/evidence.ts';
 
 /**
  * Adds the next step to a lab that the user forms by hand. A mistake becomes one warning, from which all others about
@@ -31,7 +33,14 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const isUnfinished = (warning: Warning) =>
     isAboutWaitingNode(warning, isNotWorkingYet ? [...waitingNodes, ...members] : waitingNodes) ||
     (isNotWorkingYet && warning.node === undefined && warning.code !== 'database/split' && isEffectWarning(warning));
-  const view = { ...plainView, warnings: plainView.warnings.filter((warning) => !isUnfinished(warning)) };
+  const left = plainView.warnings.filter((warning) => !isUnfinished(warning));
+  // A member's files and logs are only compared with their state before the cluster, until it is complete.
+  const isSuspect = ({ node }: NodeEvidence) =>
+    !members.includes(node) ||
+    left.some((one) => one.node === node) ||
+    (forming.isAddition && !waitingNodes.includes(node));
+  const evidence = plainView.evidence?.filter(isSuspect) ?? [];
+  const view = { ...omitKeys(plainView, 'evidence'), warnings: left, ...(evidence.length > 0 && { evidence }) };
   const { mistake, nodes } = forming;
   const isWaitedFor = (name: string) => nodes.some(({ node }) => node === name);
   const isIncomplete = view.nodes.some(
