@@ -173,7 +173,7 @@ export const parts = [
   },
   {
     name: 'forming',
-    files: 'engine/forming*',
+    files: 'engine/forming* e2e/forming',
     images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
   },
   { name: 'operations', files: 'engine/operations-*', images: 'etcd patroni valkey postgres ovn ovn-previous' },

@@ -22,7 +22,7 @@
   <Mark kind={mark} size={14} name={status} />
   <span class="title" class:strong={isStrong}><Unbroken text={title} /></span>
   <span class="aside t12">{aside}</span>
-  {#if command}<code title={command}>{command}</code>{/if}
+  {#if command}<code title={command}><Unbroken text={command} /></code>{/if}
   {#if children}<div class="more">{@render children()}</div>{/if}
 </div>
 
@@ -55,8 +55,8 @@
   code {
     display: -webkit-box;
     -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
-    line-clamp: 2;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
     overflow: hidden;
     color: var(--ink-2);
     font-size: 12px;

@@ -82,10 +82,10 @@
       const isOnlyLab = shell.stores.labs?.every(({ name }) => name === lab) === true;
       rememberDeploy(localStorage, lab, isOnlyLab);
     }
-    // A deploy takes only seconds, so its steps stay until the user closes them.
-    if (run.state === 'done' && groupByResult(run).length > 0) shell.showRunAsPanel(lab, run.id);
-    else shell.dismissRun(lab);
     setAsideRunId = null;
+    // A deploy takes only seconds, so its steps stay until the user closes them.
+    if (run.state === 'done' && groupByResult(run).length > 0) return shell.showRunAsPanel(lab, run.id);
+    shell.dismissRun(lab);
     if (run.state === 'done') showDoneToast(shell, run);
   }
 

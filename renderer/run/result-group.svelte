@@ -31,7 +31,7 @@
   const onlyRow = $derived(rows.length === 1 && rows[0]?.title === title ? rows[0] : undefined);
 </script>
 
-<li class={state} aria-current={state === 'running' ? 'step' : undefined}>
+<li class="group {state}" aria-current={state === 'running' ? 'step' : undefined}>
   <StepLine mark={marks[state]} status={state} {title} aside={duration} command={onlyRow?.command} isStrong>
     {#if onlyRow === undefined && rows.length > 0}
       <ol>
@@ -53,15 +53,12 @@
 </li>
 
 <style>
-  li[class] {
+  .group {
+    padding: 9px 16px;
     border-bottom: 1px solid var(--line);
   }
-  li {
-    padding: 9px 16px;
-  }
   ol li {
-    padding: 6px 0 0;
-    border: 0;
+    padding-top: 6px;
   }
   .running {
     background: var(--accent-soft);

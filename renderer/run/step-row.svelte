@@ -14,6 +14,7 @@
   import CommandOutput from './command-output.svelte';
   import JoinAnatomy from './join-anatomy.svelte';
   import { getStepText, isDataReplacingRun } from './run-text.ts';
+  import { groupByResult } from './result-groups.ts';
 
   /**
    * One step in a run's list: its status, where it runs, its command or title, and its duration. It expands to show all
@@ -69,9 +70,11 @@
   /**
    * Whether the collapsed row shows the step's title instead of its command. In a data load, the steps that load a file
    * and that roll it back run the same commands, so only the titles tell them apart. The beginning of an engine's
-   * command, such as `docker create --init`, does not say what a step is for.
+   * command, such as `docker create --init`, does not say what a step is for. Nor does the plumbing of a deploy.
    */
-  const prefersTitle = $derived(isDataReplacingRun(run) || step.commands[0]?.on === 'engine');
+  const prefersTitle = $derived(
+    isDataReplacingRun(run) || step.commands[0]?.on === 'engine' || groupByResult(run).length > 0,
+  );
   const isExpandable = $derived(step.commands.length > 0);
   /** The dimmed text after the command or title. */
   const note = $derived.by(() => {

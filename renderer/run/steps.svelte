@@ -64,13 +64,10 @@
   });
 
   let showsAllCommands = $state(false);
-  const allGroups = $derived(groupByResult(run));
+  /** A failed run shows its single steps, because its error is in the output of one of them. */
+  const allGroups = $derived(run.state === 'failed' ? [] : groupByResult(run));
   /** The run as the product's guide would tell it. Empty if its single steps are shown instead. */
   const groups = $derived(showsAllCommands ? [] : allGroups);
-  /** Beside the groups, only a step that has stopped the run is shown in full. */
-  const shownSteps = $derived(
-    groups.length === 0 ? run.steps : run.steps.filter(({ state }) => state === 'failed' && run.state !== 'running'),
-  );
   const commandCount = $derived(run.steps.reduce((sum, { commands }) => sum + commands.length, 0));
   const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.stepNumber - 1]);
@@ -205,7 +202,7 @@
     {/if}
     <ol bind:this={stepList}>
       {#each groups as group (group.title)}<Group {group} />{/each}
-      {#each shownSteps as step (step.id)}
+      {#each groups.length === 0 ? run.steps : [] as step (step.id)}
         {#snippet recoveryButtons()}<WaysOut {run} failedStep={step} {onOpenTerminal} />{/snippet}
         <StepRow
           {run}

@@ -24,6 +24,7 @@ export function describeRepairEffect(lab: VerdictInput, remedy: Remedy, actions:
     case 'add-member':
       return 'A new node joins the cluster.';
     case 'finish':
+      if (remedy.form) return 'Quorate runs the remaining steps of forming the cluster.';
       return 'Quorate completes what was interrupted.';
     case 'action':
       return actions.find(({ id }) => id === remedy.action)?.help.split(/(?<=\.) (?=[A-Z])/)[0] ?? null;

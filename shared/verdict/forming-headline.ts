@@ -50,6 +50,6 @@ function describeNextJoin(
 ): string {
   if (getsNoReplica === true) return `${node} will use the database, and adds no copy`;
   if (!databases.some((database) => getTally(database).votes)) return `${node} adds a copy when it joins`;
-  if (memberCount === 1) return 'The next join adds a member. Surviving a failure takes 3';
+  if (memberCount === 1) return 'The next join adds a copy. To lose a node, it needs 3';
   return memberCount === 2 ? 'With a third member, it can lose any 1 node' : `${node} is not a member yet`;
 }

@@ -2,6 +2,7 @@ import { expect, type Page } from '@playwright/test';
 import { docker } from '../e2e/docker.ts';
 import { LabPage } from '../e2e/lab-page.ts';
 import type { DesktopDriver } from './desktop-driver.ts';
+import { deployed } from '../e2e/home-page.ts';
 
 /** Returns the link with which an app must be started for {@link deployAndType}. */
 export const buildDeployLink = (lab: string) => `quorate://deploy/ovn-raft?name=${lab}`;
@@ -16,7 +17,7 @@ export async function deployAndType(page: Page, lab: string): Promise<void> {
   await expect(form).toContainText('Filled in from a link.', { timeout: 60_000 });
   await form.getByRole('button', { name: /^Deploy/ }).click({ timeout: 60_000 });
   // A machine without the node image builds it first.
-  await expect(page.getByText(`Deploy ${lab}: done in`)).toBeVisible({ timeout: 600_000 });
+  await deployed(page, { timeout: 600_000 });
   const labPage = new LabPage(page);
   await labPage.ready();
   const shell = await labPage.openShell('node-1');

@@ -1,6 +1,6 @@
 import { expect, freshName, loaded, test, useApp } from './app.ts';
 import { docker, inNode, objectsOf } from './docker.ts';
-import { currentStep, deployNamed, stepOf, stepsOf } from './home-page.ts';
+import { currentStep, deployNamed, stepOf, stepsOf, deployed, showAllCommands } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
 
 /** Each test has its own lab, so two can run at the same time. */
@@ -19,10 +19,10 @@ test('one click deploys OVN on Raft, shows each command while it runs, and opens
   const name = page.url().split('/').at(-1) ?? '';
   app.made(name);
   const now = stepsOf(page).locator('[aria-current="step"]').first();
-  await expect(now).toContainText(/docker|ovsdb-tool|ovs-vsctl/);
+  await expect(now).toContainText(/Prepare|ovsdb-tool/);
   await expect(page.getByRole('heading', { level: 2, name: /^Step \d of \d$/ })).toBeVisible();
   const lab = new LabPage(page);
-  await expect(page.getByText(`Deploy ${name}: done in`)).toBeVisible({ timeout: 60_000 });
+  await deployed(page, { keepsCard: true });
   await lab.ready();
   await expect(lab.cell('OVN Northbound')).toContainText('3 of 3 voting');
   await expect(lab.cell('OVN Southbound')).toContainText('can lose 1');
@@ -31,10 +31,7 @@ test('one click deploys OVN on Raft, shows each command while it runs, and opens
   expect(
     (await inNode(name, 'node-2', 'ovn-sbctl', '--bare', '--columns=name', 'list', 'chassis')).split(/\s+/).sort(),
   ).toEqual(['node-1', 'node-2', 'node-3']);
-  await page.getByRole('button', { name: 'Steps' }).click();
-  await expect(stepsOf(page).getByRole('heading', { name: 'Deployed' })).toBeVisible();
-  await stepOf(page, 'ovsdb-tool').getByRole('button').first().click();
-  await expect(stepsOf(page)).toContainText('ovsdb-tool');
+  await expect(stepsOf(page)).toContainText(/Bootstrap node-1.*ovsdb-tool .*create-cluster/s);
   await expect(stepsOf(page)).toContainText('join-cluster');
 });
 
@@ -50,7 +47,7 @@ test('one click deploys MicroOVN with the commands of its tutorial, and masks to
   const name = page.url().split('/').at(-1) ?? '';
   app.made(name);
   await expect(currentStep(page, 'microovn cluster')).toBeVisible({ timeout: 60_000 });
-  await expect(page.getByText(`Deploy ${name}: done in`)).toBeVisible({ timeout: 120_000 });
+  await deployed(page, { keepsCard: true });
   const lab = new LabPage(page);
   await lab.ready();
   await lab.showRecipe();
@@ -58,21 +55,14 @@ test('one click deploys MicroOVN with the commands of its tutorial, and masks to
   for (const node of ['node-1', 'node-2', 'node-3'])
     await expect(lab.side.getByRole('row', { name: node })).toContainText(/voter\s*ONLINE/);
 
-  await page.getByRole('button', { name: 'Steps' }).click();
-  await stepOf(page, 'microovn cluster join').first().getByRole('button').first().click();
+  await showAllCommands(page);
+  await stepOf(page, 'Join node-2').first().getByRole('button').first().click();
   const join = stepOf(page, 'Join node-2');
   const stages = join.getByRole('list', { name: 'Stages of the join of node-2' }).getByRole('listitem');
-  for (let loads = 1; loads <= 2; loads++) {
-    await expect(stages).toContainText(['token', 'trust', 'member', 'OVN NB', 'OVN SB', 'voter']);
-    for (const stage of await stages.all()) await expect(stage.getByRole('img', { name: /^Observed/ })).toBeVisible();
-    // These times come from the lab's event history, so a page that is opened later also shows them.
-    for (const number of [1, 3, 4, 5]) await expect(stages.nth(number)).toContainText(/\d s/);
-    if (loads === 1) {
-      await page.reload();
-      await loaded(page);
-      await stepOf(page, 'microovn cluster join').first().getByRole('button').first().click();
-    }
-  }
+  await expect(stages).toContainText(['token', 'trust', 'member', 'OVN NB', 'OVN SB', 'voter']);
+  for (const stage of await stages.all()) await expect(stage.getByRole('img', { name: /^Observed/ })).toBeVisible();
+  // These times come from the lab's event history, since the lab screen was opened after the join.
+  for (const number of [1, 3, 4, 5]) await expect(stages.nth(number)).toContainText(/\d s/);
   const line = join.locator('code').first();
   await expect(line).toHaveText(/^microovn cluster join \S{0,24}…$/);
   await join.getByRole('button', { name: 'Show secret' }).click();
@@ -98,7 +88,7 @@ test('a cancelled deploy leaves nothing behind', async ({ page }) => {
   app.made(name);
   await deployNamed(page, 'MicroOVN', name);
   await holdUp(name);
-  await expect(currentStep(page, 'microovn')).toBeVisible({ timeout: 60_000 });
+  await expect(currentStep(page, 'Wait for the daemons')).toBeVisible({ timeout: 60_000 });
   await page.getByRole('button', { name: 'Cancel…' }).click();
   const question = page.getByRole('dialog', { name: /^Cancel the deploy at step \d of \d/ });
   await expect(question).toContainText('3 containers');

@@ -1,7 +1,7 @@
 import { expect, test, useApp } from './app.ts';
 import { expectOneStory, recordCard } from './card-record.ts';
 import { inNode, objectsOf } from './docker.ts';
-import { currentStep } from './home-page.ts';
+import { currentStep, deployed } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
 import { leaderOf } from './runs.ts';
 
@@ -15,7 +15,7 @@ test('the first lab of the README is deployed, used in a shell, broken, repaired
   const name = page.url().split('/').at(-1) ?? '';
   app.made(name);
   await expect(currentStep(page, 'microovn cluster')).toBeVisible({ timeout: 60_000 });
-  await expect(page.getByText(`Deploy ${name}: done in`)).toBeVisible({ timeout: 120_000 });
+  await deployed(page);
   const lab = new LabPage(page);
   await lab.ready();
 

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 import { expect, test, useApp } from './app.ts';
-import { stepsOf } from './home-page.ts';
+import { stepsOf, showAllCommands } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
 
 const app = useApp();
@@ -50,7 +50,6 @@ test('one click starts a lab whose card forms the cluster, through a wrong token
   const { forming } = await app.client.call('lab.inspect', { lab: page.url().split('/').at(-1) ?? '' });
   const shell = await lab.openShell('node-3');
   await shell.type(forming?.next.command ?? '');
-  await page.keyboard.press('Escape');
   await expect(card.getByRole('heading')).toHaveText('node-3 could not join', slowly);
   await expect(card).toContainText('does not contain join token name');
   await expect(next).toContainText('Next: Create a token for node-3');
@@ -90,6 +89,6 @@ test("a deploy of etcd reads like etcd's guide, and stays until it is closed", a
   );
   await expect(steps).not.toContainText('run-script');
   await look(page, 'deployed', 'Show all');
-  await steps.getByRole('button', { name: /^Show all \d+ commands$/ }).click();
+  await showAllCommands(page);
   await expect(steps).toContainText('Mark node-2 as set up');
 });

@@ -22,3 +22,18 @@ export function currentStep(page: Page, command: string): Locator {
 export function stepOf(page: Page, title: string): Locator {
   return stepsOf(page).getByRole('listitem').filter({ hasText: title });
 }
+
+/** Waits until a deploy has ended, and closes its card unless `keepsCard` is set. */
+export async function deployed(page: Page, { timeout = 120_000, keepsCard = false } = {}): Promise<void> {
+  await expect(stepsOf(page)).toContainText(/Deployed · .* in total/, { timeout });
+  if (!keepsCard)
+    await stepsOf(page)
+      .getByRole('button', { name: /^Close/ })
+      .click();
+}
+
+/** Switches a deploy's card from the product's commands to all steps. */
+export const showAllCommands = (page: Page): Promise<void> =>
+  stepsOf(page)
+    .getByRole('button', { name: /^Show all \d+ commands$/ })
+    .click();

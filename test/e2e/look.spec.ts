@@ -165,7 +165,7 @@ test('the steps of a run that adds a node', async ({ page }) => {
   const lab = await openLab(page);
   await page.getByRole('button', { name: 'Add node' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Add node' }).click();
-  await expect(currentStep(page, 'microovn')).toBeVisible({ timeout: 60_000 });
+  await expect(currentStep(page, 'Wait for the daemons')).toBeVisible({ timeout: 60_000 });
   await page.screenshot({ path: join(root, 'test', 'output', 'screenshots', 'run-1440-light.png') });
   await expectAccessible(page, 'a run under way');
   await until(app.client, name, (view) => view.runId === null && view.nodes.length === 4);

@@ -1,6 +1,6 @@
 import { expect, freshName, test, useApp } from './app.ts';
 import { inNode, objectsOf } from './docker.ts';
-import { deployNamed, stepsOf } from './home-page.ts';
+import { deployNamed, stepsOf, deployed } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
 
 const app = useApp();
@@ -14,7 +14,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
   await deployNamed(page, 'LXD', name);
   app.made(name);
   const lab = new LabPage(page);
-  await expect(page.getByText(`Deploy ${name}: done in`)).toBeVisible({ timeout: 60_000 });
+  await deployed(page);
   await lab.ready();
 
   await expect(lab.cell('LXD database')).toContainText('3 of 3 voting · can lose 1');

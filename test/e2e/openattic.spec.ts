@@ -1,6 +1,6 @@
 import { expect, freshName, test, useApp } from './app.ts';
 import { inNode } from './docker.ts';
-import { deployNamed } from './home-page.ts';
+import { deployNamed, deployed } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
 import { finished } from './runs.ts';
 
@@ -15,7 +15,7 @@ test('hosts with one database pass commands on, go blind without it, and recover
   await deployNamed(page, 'openATTIC pattern', name);
   app.made(name);
   const lab = new LabPage(page);
-  await expect(page.getByText(`Deploy ${name}: done in`)).toBeVisible({ timeout: 60_000 });
+  await deployed(page);
   await expect(lab.strip).toContainText('1 primary, no standby · no failover');
   await expect(lab.node('node-2')).toHaveAccessibleName(/^node-2, running/);
   await expect(lab.node('node-2')).not.toContainText('not a member');

@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 import { expect, test, useApp } from '../e2e/app.ts';
 import { root } from '../e2e/backend.ts';
 import { inNode, sweep } from '../e2e/docker.ts';
-import { deployNamed, stepsOf } from '../e2e/home-page.ts';
+import { deployNamed, stepsOf, deployed } from '../e2e/home-page.ts';
 import { LabPage } from '../e2e/lab-page.ts';
 import { drawn } from '../e2e/lab/network.ts';
 import { leaderOf } from '../e2e/runs.ts';
@@ -42,14 +42,9 @@ test('deploy, lab', async ({ page }) => {
   expect(await stepsOf(page).isVisible(), 'The deploy ended before its picture was taken.').toBe(true);
   await save('deploy', deploy);
 
-  const done = page.getByText(`Deploy ${name}: done in`);
-  await done.waitFor({ timeout: 120_000 });
+  await deployed(page);
   const lab = new LabPage(page);
   await lab.ready();
-  await expect(done).toBeHidden();
-  await stepsOf(page)
-    .getByRole('button', { name: /^Close/ })
-    .click();
   await page.getByRole('switch', { name: 'Keep writing' }).click();
   await expect(lab.strip).toContainText(/acknowledged\s*[2-9]\d/);
   const leader = await leaderOf(app.client, name, 'nb');

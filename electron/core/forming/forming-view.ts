@@ -1,10 +1,10 @@
 import type { Forming, FormingStep, JoinMistake, NextStep, NodeJoin } from '../../../shared/model/forming.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { formatRemedyCommand } from '../../../shared/verdict/remedy.ts';
-import { hasJoined, hasOwnServer } from '../recipes/by-hand.ts';
+import { hasJoined, hasOwnServer, hasOwnCluster } from '../recipes/by-hand.ts';
 import { findMistake, type FoundMistake, isHalfMember } from './mistakes.ts';
 import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
-import { hasOwnCluster, isStepDone, listNeededValues, type Progress } from './progress.ts';
+import { isStepDone, listNeededValues, type Progress } from './progress.ts';
 import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
 

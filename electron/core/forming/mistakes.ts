@@ -4,9 +4,9 @@ import type { Quote } from '../../../shared/model/quote.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
-import { hasJoined } from '../recipes/by-hand.ts';
+import { hasJoined, hasOwnCluster } from '../recipes/by-hand.ts';
 import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
-import { hasOwnCluster, type Progress } from './progress.ts';
+import { type Progress } from './progress.ts';
 import { formatShownCommand } from './typed-text.ts';
 import type { TypedCommand } from './typed-commands.ts';
 

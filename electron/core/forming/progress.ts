@@ -1,7 +1,7 @@
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { hasJoined, memberMarkerFile } from '../recipes/by-hand.ts';
+import { hasJoined, memberMarkerFile, hasOwnCluster } from '../recipes/by-hand.ts';
 import { formatCommandLine } from '../steps/command-line.ts';
 import type { NodeCommand } from '../steps/step.ts';
 import { askNodes } from './ask-nodes.ts';
@@ -37,10 +37,6 @@ export function isStepDone(step: GuidedCommands, view: LabView, passedProbes: Re
   const { id, subject, isDone = () => hasJoined(view, subject) } = step;
   return !hasOwnCluster(view, subject) && (passedProbes.has(id) || isDone(view, (other) => passedProbes.has(other)));
 }
-
-/** Whether a node has a server of another cluster than the lab's. */
-export const hasOwnCluster = ({ databases }: LabView, name: string): boolean =>
-  databases.some(({ replicas }) => replicas.some(({ node, foreign }) => node === name && foreign === true));
 
 /** Lists the names of the captured values that commands use, and do not capture themselves. */
 export function listNeededValues(commands: readonly NodeCommand[]): readonly string[] {

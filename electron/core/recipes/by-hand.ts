@@ -33,11 +33,24 @@ export const hasOwnServer = ({ kind, foreign, role }: Replica): boolean =>
   foreign !== true && kind !== 'none' && (role !== null || !['unknown', 'gone', 'frozen'].includes(kind));
 
 /** Whether a node is a member: the product lists it as one, or, if it has no list, one of the node's servers works. */
-export function hasJoined({ members, databases }: LabView, node: string): boolean {
+export function hasJoined(view: LabView, node: string): boolean {
+  const { members, databases } = view;
   const replicas = databases.flatMap((database) => database.replicas).filter((replica) => replica.node === node);
-  if (replicas.some(({ foreign }) => foreign === true)) return false;
+  if (hasOwnCluster(view, node)) return false;
   if (members.length === 0) return replicas.some(isWorking);
   return members.some((one) => (one.node ?? one.name) === node && one.role !== pendingMemberRole && !one.joining);
+}
+
+/**
+ * Whether a node has created a cluster of its own: it has a server of another cluster, or it is a second primary. Of
+ * two primaries that a cluster manager has promoted, neither is.
+ */
+export function hasOwnCluster({ databases }: LabView, node: string): boolean {
+  const replicas = databases.flatMap((database) => database.replicas).filter((replica) => replica.node === node);
+  const isSecondPrimary = (database: DatabaseView) =>
+    database.replicas.some((one) => one.node === node && one.kind === 'active') && findFounder(database) !== node;
+  const isManaged = replicas.some(({ kind }) => kind === 'leader' || kind === 'voter');
+  return replicas.some(({ foreign }) => foreign === true) || (!isManaged && databases.some(isSecondPrimary));
 }
 
 /** Whether a server leads, votes, or replicates from its source. */
@@ -51,7 +64,10 @@ export const isWorking = ({ answers, kind, connected, sync }: Replica): boolean 
  */
 export function findFounder(database: DatabaseView | undefined, presumedNode?: string): string | null {
   const servers = (database?.replicas ?? []).filter(hasOwnServer);
-  const leader = servers.find(({ leads }) => leads === true);
+  const countFollowers = ({ node }: Replica) => servers.filter(({ sync }) => sync?.node === node).length;
+  const [leader] = servers
+    .filter(({ leads }) => leads === true)
+    .toSorted((a, b) => countFollowers(b) - countFollowers(a));
   const presumed = servers.find(({ node, kind }) => node === presumedNode && ['leader', 'voter'].includes(kind));
   const unjoined = ['joining', 'standby'];
   return (presumed ?? leader ?? servers.find(({ kind }) => !unjoined.includes(kind)))?.node ?? null;

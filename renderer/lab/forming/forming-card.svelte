@@ -20,6 +20,7 @@
   const busyLimitMs = 20_000;
 
   let isFolded = $state(false);
+  let height = $state(0);
   let nextElement = $state<HTMLElement | null>(null);
   /** The situation in which Run was pressed, or null. */
   let ranIn = $state<string | null>(null);
@@ -47,6 +48,7 @@
 
   $effect(() => {
     void situation;
+    void height;
     nextElement?.scrollIntoView({ block: 'nearest' });
   });
 </script>
@@ -87,7 +89,7 @@
   </header>
   {#if !isFolded}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <ol tabindex="0" aria-label={planTitle}>
+    <ol bind:clientHeight={height} tabindex="0" aria-label={planTitle}>
       {@render rows(doneSteps)}
       {#if mistake !== undefined}
         <li class="mistake" class:severe={!isSecondCluster}><Mistake {mistake} isSevere={!isSecondCluster} /></li>

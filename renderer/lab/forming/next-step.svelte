@@ -31,7 +31,7 @@
   <div class="body">
     {#if !isOwnAction(next)}
       <button type="button" class="command" title={words.typeOnly(next.node)} onclick={() => tasks.type(next, false)}>
-        <code>{next.shown}</code><Icon icon={SquareTerminal} size={14} />
+        <code><Unbroken text={next.shown} /></code><Icon icon={SquareTerminal} size={14} />
       </button>
     {/if}
     {#if next.explanation !== '' || lineCount > 1}
@@ -67,10 +67,10 @@
   }
   .command {
     display: flex;
-    gap: 8px;
+    gap: 4px;
     align-items: center;
     justify-content: space-between;
-    padding: 6px 10px;
+    padding: 6px 6px 6px 8px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-4);
     background: var(--surface);
@@ -90,7 +90,7 @@
     -webkit-line-clamp: 3;
     line-clamp: 3;
     overflow: hidden;
-    font-size: 12px;
+    font-size: 11.5px;
     line-height: 17px;
     overflow-wrap: anywhere;
   }

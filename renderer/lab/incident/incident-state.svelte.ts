@@ -116,7 +116,9 @@ export class IncidentState {
       .map(({ verb }) => verb)
       .find(isTrialKind);
     const offersRepairs = isLive && trial === undefined && liveStory?.phase !== 'recovering';
-    const offered = offersRepairs ? this.repairTasks.listIncidentRepairs(verdict) : [];
+    // The card with the steps has the way out of a failed join.
+    const isJoinMistake = view.forming?.mistake !== undefined && analysis.faults.length === 0;
+    const offered = offersRepairs && !isJoinMistake ? this.repairTasks.listIncidentRepairs(verdict) : [];
     // "Recovered" must not hide what is wrong now, even if that begins no story.
     const hasNews =
       analysis.faults.length > 0 || findInterruption(view) !== null || (!verdict.healthy && offered.length > 0);

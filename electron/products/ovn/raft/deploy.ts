@@ -206,7 +206,7 @@ const formatRunsLine = (services: readonly Service[]): string =>
   services.map(({ unit }) => `systemctl -q is-active ${unit} && systemctl -q is-enabled ${unit}`).join(' && ');
 
 /** Adds the demo to chassis that the user has set up, and whose commands should be those of OVN's documentation. */
-const lateDemoStep = (labNodes: readonly OvnNodeAddresses[]): Step =>
+export const lateDemoStep = (labNodes: readonly OvnNodeAddresses[]): Step =>
   commandsStep(
     'demo',
     'Connect the workload ports',
@@ -255,8 +255,7 @@ function buildChassisChain(
 ): readonly NodeCommand[] {
   const { request } = lab;
   const deployed = readOvnRaftSettings(request);
-  const isLateDemo = lab.byHand !== undefined && lab.view === null;
-  const settings = { ...deployed, demo: deployed.demo && !isLateDemo };
+  const settings = { ...deployed, demo: deployed.demo && lab.byHand === undefined };
   const { node } = labNode;
   const services = hasRaftServers(request, node) ? raftServices.clients : [ovnServices.controller];
   const guide = {
@@ -288,10 +287,13 @@ function buildChassisChain(
     nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
     ...guided(
       guide,
-      [...(hasRunBefore ? completingCommands : [setUpCommand]), buildEnableCommand(lab, node, ...services)],
+      [
+        ...(hasRunBefore ? completingCommands : [setUpCommand]),
+        buildEnableCommand(lab, node, ...services),
+        buildWorkloadMtuCommand(node),
+      ],
       0,
     ),
-    buildWorkloadMtuCommand(labNode.node),
     ...(settings.demo ? [nodeCommand(labNode.node, 'workload-ports')] : []),
   ];
 }

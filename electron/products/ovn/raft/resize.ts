@@ -22,7 +22,13 @@ import {
   type RaftOvnDatabase,
 } from './commands.ts';
 import { buildDemoSwitchArgs, getDemoPortName } from '../workloads/demo-ports.ts';
-import { buildRaftMemberChain, ovnRaftHealthStep, readOvnRaftSettings, formatKnowsServersLine } from './deploy.ts';
+import {
+  buildRaftMemberChain,
+  ovnRaftHealthStep,
+  readOvnRaftSettings,
+  formatKnowsServersLine,
+  lateDemoStep,
+} from './deploy.ts';
 import { hasRaftServers, filterServerNodes } from './servers.ts';
 import { certificateAuthorityNode, certificateSteps } from './tls.ts';
 import type { RemovalRequest } from '../../../core/recipes/lab.ts';
@@ -108,6 +114,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
         ],
       },
     ),
+    ...(hasDemoPorts && lab.byHand !== undefined ? [lateDemoStep([labNode])] : []),
     ...(hasDemoPorts
       ? [
           commandsStep(

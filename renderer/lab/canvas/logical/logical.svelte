@@ -27,8 +27,8 @@
 {#each canvas.portPills as { key, name, detail, centre, size, isDown } (key)}
   <PortPill {name} {detail} {centre} maxWidth={size.width} {isDown} {isStale} />
 {/each}
-<!-- Do not report a missing switch during a run, because a deploy may still create one. -->
-{#if canvas.lowerLayer !== null && canvas.positions.size > 0 && (hasNoActiveRun || isStale)}
+<!-- Do not report a missing switch while the cluster is being formed, which may still create one. -->
+{#if canvas.lowerLayer !== null && canvas.positions.size > 0 && lab.view?.forming === undefined && (hasNoActiveRun || isStale)}
   <BeneathNote area={canvas.lowerLayer}>
     {#if northbound?.observedAt === null}
       {words.noResponseYet(logicalWords.northboundName)}

@@ -62,7 +62,8 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
     ...(quote && { quote }),
   };
   const follows = (warning: Warning) =>
-    listSubjects(warning).includes(node) && !/^(?:link|node\/away)/.test(warning.code);
+    (listSubjects(warning).includes(node) || (isSecondCluster && warning.code === 'database/split')) &&
+    !/^(?:link|node\/away)/.test(warning.code);
   const warnings = view.warnings.map((one) => (follows(one) ? { ...one, followsFrom: toReference(cause) } : one));
   return { ...formingView, warnings: [cause, ...warnings] };
 }
