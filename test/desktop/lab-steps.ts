@@ -12,7 +12,7 @@ export const isNodeRunning = async (lab: string, node: string) =>
   (await docker('inspect', '--format', '{{.State.Running}}', `${lab}-${node}`)) === 'true';
 
 /** Confirms the deploy that the link asks for, and runs a command in a terminal of the new lab. */
-export async function deployAndType(page: Page, lab: string): Promise<void> {
+export async function deployAndType(page: Page): Promise<void> {
   const form = page.getByRole('dialog', { name: 'Deploy OVN on Raft' });
   await expect(form).toContainText('Filled in from a link.', { timeout: 60_000 });
   await form.getByRole('button', { name: /^Deploy/ }).click({ timeout: 60_000 });

@@ -35,7 +35,7 @@ async function openLab(app: StandInApp) {
 test('the app deploys a lab, opens a terminal, and rolls back a run when it quits @browser', async () => {
   const app = await standIn.start(environment, buildDeployLink(lab));
   const driver = await app.drive();
-  await deployAndType(driver.page, lab);
+  await deployAndType(driver.page);
   await quitDuringRun(driver, lab);
   expect(await app.exited).toBe(0);
 });

@@ -112,7 +112,7 @@ test('the packed app deploys a lab, opens a terminal, and has all recipes, walkt
   try {
     const app = await standIn.start({}, buildDeployLink(lab));
     const page = await app.getPage();
-    await deployAndType(page, lab);
+    await deployAndType(page);
 
     await page.evaluate(() => (location.hash = '#/'));
     await expect(page.getByRole('article').getByRole('button', { name: /^Options… / })).toHaveCount(11);

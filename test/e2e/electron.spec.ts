@@ -112,7 +112,7 @@ test('the desktop app deploys a lab, opens a terminal, and rolls back a run when
   const lab = freshName('desktop');
   const app = await startDesktop({}, buildDeployLink(lab));
   try {
-    await deployAndType(app.page, lab);
+    await deployAndType(app.page);
     await quitDuringRun(app, lab);
   } finally {
     await app.close().finally(() => sweep(lab));
@@ -126,7 +126,7 @@ test('the packaged app deploys a lab, opens a terminal, rolls back at SIGTERM, a
   const quorate = async (...words: readonly string[]) => (await promisify(execFile)('quorate', words)).stdout;
   try {
     await withPackagedApp([packagedApp, buildDeployLink(lab)], async (page, app) => {
-      await deployAndType(page, lab);
+      await deployAndType(page);
       await startLongExperiment(page, lab);
       app.kill('SIGTERM');
       await once(app, 'exit');
