@@ -63,7 +63,7 @@ export const genericWarnings: WarningCodes = {
   'replica/cannot-write': 'A server cannot write, e.g. because its disk is full.',
   'replica/crashing': 'A server exits after each start.',
   'replica/damaged': 'A server cannot work, because its database is damaged or missing.',
-  'replica/foreign': 'A server is in another cluster than the other nodes, and accepts writes that they never see.',
+  'replica/foreign': 'A server is in a different cluster from the other nodes, and accepts writes that they never see.',
   'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
   'replica/kicked': 'A server was removed from its cluster, but still runs and asks for votes.',
   'replica/low-on-disk': 'The disk of a server is full, or will be with one of the next writes.',

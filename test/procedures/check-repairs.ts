@@ -80,7 +80,7 @@ export async function expectOneClusterWithAllWrites(lab: ProcedureLab, situation
     if (rows === null) continue;
     const strangers = [...written].flatMap(([other, row]) => (other === node || rows.includes(row) ? [] : [other]));
     expectSafety('second-primary', () =>
-      expect(strangers, `${situation}, these nodes accept writes in another cluster than ${node}`).toEqual([]),
+      expect(strangers, `${situation}, these nodes accept writes in a different cluster from ${node}`).toEqual([]),
     );
     expectSafety('lost-write', () =>
       expect(listMissingRows(lab, rows), `${situation}, ${node} accepts writes, but lacks these`).toEqual([]),

@@ -53,7 +53,7 @@ function findSecondCluster({ plan, view }: Facts): FoundMistake | null {
     kind: 'second-cluster',
     node,
     title: `${node} started a second cluster`,
-    meaning: `${node} is in another cluster than ${plan.founder}. Only one node creates a cluster, and the others join it. Two clusters cannot be merged.`,
+    meaning: `${node} is in a different cluster from ${plan.founder}. Only one node creates a cluster, and the others join it. Two clusters cannot be merged.`,
   };
 }
 

@@ -182,6 +182,14 @@ it('excuses the warning of another node that has waited for the returned one', (
   expect(nodes.explainWarnings(viewAt(2000, [offline], {}, healthy)).warnings[0]?.recoversFrom).toBe('return');
 });
 
+it('excuses a warning for as long as it waits for the returned node, but not if it waits for another', () => {
+  const getCause = (waitsFor: string[]) => {
+    const silent: Warning = { code: 'database/api-silent', message: '', database: 'nb', waitsFor };
+    return afterKill().explainWarnings(viewAt(35_000, [silent], { since: start }, healthy)).warnings[0]?.recoversFrom;
+  };
+  expect([getCause(['node-4']), getCause(['node-1'])]).toEqual(['start', undefined]);
+});
+
 it('excuses a member that is marked offline once more after the lab was healthy, but only for a while', () => {
   const offline: Warning = { code: 'replica/offline', message: '', ...unknown, node: 'node-1', database: 'nb' };
   const nodes = afterKill();

@@ -75,7 +75,9 @@ export class Recovery {
         ? isLateFailure(one, warning) ||
           isLateOffline(one, warning) ||
           (one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect)
-        : isSymptom(warning) || (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
+        : isSymptom(warning) ||
+          hasWaitedFor(one, warning) ||
+          (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
     const active = returns.filter((one) => !one.hasCaughtUp || view.warnings.some((warning) => canCause(one, warning)));
     if (active.length === 0) {
       if (view.state === 'complete' || view.state === 'incomplete') this.#stateBefore = view.state;
