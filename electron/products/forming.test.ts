@@ -144,6 +144,16 @@ it('opens a firewall first, and resets a node whose command has failed twice', (
   expect(form('lxd', view, { typedCommands: [typed, typed] })?.next).toMatchObject({ kind: 'reset', node: 'node-2' });
 });
 
+it.for([
+  ['an unknown error, twice with different tokens', ['Error: odd', 'Error: odd'], 'reset'],
+  ['two different errors', ['Error: odd', 'Error: strange'], 'step'],
+  ['a known error, twice', Array<string>(2).fill('Error: No matching cluster join operation found'), 'step'],
+  ['an error that leaves something behind', ['Error: The cluster already has a member with name: node-1'], 'reset'],
+] as const)('chooses between a retry and a reset after %s', ([, outputs, kind]) => {
+  const typedCommands = outputs.map((output, index) => failure('node-2', `lxd init --preseed <${index}.yaml`, output));
+  expect(form('lxd', buildView({ 'node-1': {} }), { typedCommands })?.next.kind).toBe(kind);
+});
+
 it('names a second cluster in the headline, and a cluster of one member without a warning colour', () => {
   const getVerdict = (view: LabView) =>
     computeVerdict({ ...view, forming: form('microovn', view) ?? undefined } as LabView, 0);

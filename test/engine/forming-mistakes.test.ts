@@ -81,7 +81,10 @@ test.for(['lxd', 'incus'])(
     await fails(lab, 'node-3', join(token, 'node-3'));
     await expectMistake(lab, 'node-3', /token for node-3 was already used/);
     await fails(lab, 'node-3', join(await lab.read('node-1', `${client} cluster add -q node-2 | tail -1`), 'node-2'));
-    await expectMistake(lab, 'node-3', /already has a member/);
+    expect(await expectMistake(lab, 'node-3', /taken by a member.*already has a member/)).toMatchObject({
+      kind: 'reset',
+    });
+    await lab.follow(({ next }) => next.kind !== 'reset', { mayReset: true });
 
     await lab.read('node-3', 'iptables -A INPUT -p tcp --dport 8443 ! -i lo -j REJECT --reject-with tcp-reset');
     await fails(lab, 'node-3', join(await lab.read('node-1', `${client} cluster add -q node-3 | tail -1`)));

@@ -224,7 +224,7 @@ function chooseStep(
 function findWayOut(
   { plan, progress }: FormingState,
   view: LabView,
-  { kind, node: subject, hasFailedBefore, warning }: FoundMistake,
+  { kind, node: subject, isRetryUseless, warning }: FoundMistake,
 ): NextStep | null {
   const isInvolved = (node: string) => node === subject || hasJoined(view, node);
   const blocking = kind === 'second-cluster' ? undefined : progress.firewallRules.find(({ node }) => isInvolved(node));
@@ -243,7 +243,7 @@ function findWayOut(
       explanation: '',
       command: remedy.command,
     });
-  if (kind === 'failed-command' && hasFailedBefore !== true && !isHalfMember(view, subject)) return null;
+  if (kind === 'failed-command' && isRetryUseless !== true && !isHalfMember(view, subject)) return null;
   // A fault of the links ends without any change to the node.
   if (kind !== 'second-cluster' && view.networks.some(({ links = [] }) => links.length > 0)) return null;
   const erased =

@@ -5,6 +5,7 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import { hasJoined, hasOwnCluster } from '../recipes/by-hand.ts';
+import type { FailureExplanation } from '../steps/step.ts';
 import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
 import { type Progress } from './progress.ts';
 import { formatShownCommand } from './typed-text.ts';
@@ -13,8 +14,8 @@ import type { TypedCommand } from './typed-commands.ts';
 /** A mistake, and what it takes to get out of it. Its texts are not masked. */
 export interface FoundMistake extends JoinMistake {
   readonly kind: 'second-cluster' | 'failed-command' | 'stuck';
-  /** Whether the same command has failed before, so that another attempt is unlikely to help. */
-  readonly hasFailedBefore?: boolean;
+  /** Whether another attempt of the failed command is unlikely to help. */
+  readonly isRetryUseless?: boolean;
   /** The observer's warning, if the mistake is one. */
   readonly warning?: Warning;
 }
@@ -68,10 +69,12 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
   const { typed, step } = failures.at(-1) ?? {};
   if (typed === undefined || step === undefined) return null;
   const isInterrupted = interruptedExitCodes.includes(typed.exitCode);
-  const cause = findCauseLine(typed.output.replaceAll('^C', ''));
-  const meaning = isInterrupted
-    ? 'The command was interrupted before it had ended.'
-    : explainKnownError(step, typed.output);
+  const findCause = ({ output }: TypedCommand) => findCauseLine(output.replaceAll('^C', ''));
+  const cause = findCause(typed);
+  const known = isInterrupted ? undefined : explainKnownError(step, typed.output);
+  const meaning = isInterrupted ? 'The command was interrupted before it had ended.' : known?.message;
+  // The texts of two attempts differ if each has a token of its own.
+  const sameFailures = failures.filter((one) => one.step === step && findCause(one.typed) === cause);
   return {
     kind: 'failed-command',
     node: step.subject,
@@ -80,7 +83,7 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
     ...(meaning !== undefined && { meaning }),
     ...(cause !== '' && { quote: { node: typed.node, text: cause } }),
     at: typed.at,
-    hasFailedBefore: failures.filter((one) => one.step === step && one.typed.text === typed.text).length > 1,
+    isRetryUseless: known === undefined ? sameFailures.length > 1 : known.needsReset === true,
   };
 }
 
@@ -88,9 +91,9 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
 function explainKnownError(
   { commands: [command], explainFailure }: GuidedCommands,
   output: string,
-): string | undefined {
+): FailureExplanation | undefined {
   if (command === undefined || explainFailure?.('', command, false) !== null) return undefined;
-  return explainFailure(output, command, false)?.message;
+  return explainFailure(output, command, false) ?? undefined;
 }
 
 /**
@@ -163,7 +166,7 @@ function findLoggedRefusal({ plan, view, openSteps }: Facts): FoundMistake | nul
     const { node } = step;
     const lines = view.evidence?.find((one) => one.node === node)?.newLogLines ?? [];
     for (const { text, file, lastAt: at } of lines) {
-      const meaning = explainKnownError(step, text);
+      const meaning = explainKnownError(step, text)?.message;
       if (meaning === undefined) continue;
       const quote: Quote = { node, text, log: { file, at } };
       return { kind: 'failed-command', node, title: formatTitle(plan, node), meaning, quote, at };

@@ -76,6 +76,8 @@ export interface NodeCommand {
 export interface FailureExplanation {
   readonly message: string;
   readonly fix?: string;
+  /** The attempt has left something behind that makes every further one fail, until the node is reset. */
+  readonly needsReset?: true;
 }
 
 /** Decides from the observed lab whether a failed command may be retried. */

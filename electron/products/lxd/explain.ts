@@ -56,8 +56,17 @@ const knownErrors: readonly KnownError[] = [
   [
     /The cluster already has a member with (name|address)/,
     (node, { client: clientProgram }) => ({
-      message: `The cluster still has a member with the name or address of ${node}, from before ${node} was reset.`,
-      fix: `\`${clientProgram} cluster remove ${node} --force --yes\` on a member, then retry.`,
+      message: `The name or address that ${node} asked for is taken by a member.`,
+      fix: `If that member is ${node} from before a reset: \`${clientProgram} cluster remove ${node} --force --yes\` on a member, then retry.`,
+      needsReset: true,
+    }),
+  ],
+  [
+    /Existing server certificate with different name/,
+    (node, { client: clientProgram }) => ({
+      message: `The cluster trusts the certificate of ${node} under the name of an earlier attempt.`,
+      fix: `Remove that certificate with \`${clientProgram} config trust remove\` on a member, then retry.`,
+      needsReset: true,
     }),
   ],
   [
