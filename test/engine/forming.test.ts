@@ -67,3 +67,14 @@ test.for(recipes)('%s: finish --form completes what the user has begun', async (
   await lab.finish();
   await lab.expectFormed();
 });
+
+test('once it is formed, a lab is probed as a client and guarded like any other', async () => {
+  const lab = await deployByHand('formed', 'postgres');
+  await lab.follow();
+  await lab.expectFormed();
+  await lab.read('node-1', `psql -c 'ALTER ROLE app NOLOGIN'`);
+  const listCodes = async () => (await lab.inspect()).warnings.map(({ code }) => code);
+  await expect.poll(listCodes, { timeout: 30_000 }).toContain('client/refused');
+  await quorateOk('kill', lab.name, 'node-1');
+  await lab.refuses(/No node can join/, 'member', 'add', lab.name);
+});

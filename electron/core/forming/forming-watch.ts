@@ -124,6 +124,7 @@ export class FormingWatch extends PolledSource {
   #doneSince = new Map<string, Millis>();
   #refusal: string | null = null;
   #hasRead = false;
+  #hasFormed = false;
   #isChangedByRun = false;
   readonly #markers = new Map<string, boolean>();
 
@@ -136,6 +137,11 @@ export class FormingWatch extends PolledSource {
   /** Null if nothing is left to form, or that is not known yet. */
   get state(): FormingState | null {
     return this.#state;
+  }
+
+  /** Whether the nodes of the deploy are set up. A node that was added later may still have to join. */
+  get hasFormed(): boolean {
+    return this.#hasFormed;
   }
 
   /** Why the recipe cannot plan the join now, or null. */
@@ -185,6 +191,7 @@ export class FormingWatch extends PolledSource {
       this.#doneSince = new Map(doneNodes.map((node) => [node, this.#doneSince.get(node) ?? now()]));
       const startingNodes = doneNodes.filter((node) => now() - (this.#doneSince.get(node) ?? 0) < startMs);
       this.#state = state && { ...state, startingNodes };
+      this.#hasFormed = state === null || isComplete || state.plan.isAddition;
       this.#refusal = null;
     } catch (error) {
       // The cluster cannot take a node now, e.g. without a quorum. Its warnings say why, and the last plan stays.

@@ -18,6 +18,7 @@ import { SnapshotWatch, type SnapshotInProgress } from './status/excuses/snapsho
 import { StartRoles } from './start-roles.ts';
 import { StoredMemberships } from './stored-memberships.ts';
 import { UsagePoll } from './usage-poll.ts';
+import { shouldFormCluster } from '../recipes/by-hand.ts';
 import { FormingWatch, listNodesJoinedByHand } from '../forming/forming-watch.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
@@ -89,6 +90,7 @@ export class LabObservers {
       now,
       onChange,
       getLinks: () => resources.links,
+      isFormed: () => shouldFormCluster(resources.request) || this.formingWatch?.hasFormed === true,
     });
     this.startRoles =
       recipe.listDatabasesStartingAsPrimary === undefined

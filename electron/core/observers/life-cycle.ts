@@ -102,6 +102,10 @@ class LifeCycle implements ObservedLab {
     return this.context.getLinks?.() ?? noLinks;
   }
 
+  get isFormed(): boolean {
+    return this.context.isFormed?.() ?? true;
+  }
+
   /** Returns the milliseconds since all parts had their first results, and 0 until then. */
   readonly getSettledMs = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
 

@@ -73,6 +73,10 @@ export interface ObservedLab {
    * them for other things, such as tunnels.
    */
   readonly links: KnownLinks;
+  /**
+   * False while the user forms the cluster. What the recipe's steps create, such as roles, may be missing until then.
+   */
+  readonly isFormed: boolean;
   readonly now: () => Millis;
   /**
    * Returns the milliseconds since the last source got its first result, and 0 until then. In a large lab, that result

@@ -66,6 +66,8 @@ export interface ObserveContext {
    * any.
    */
   readonly getLinks?: () => KnownLinks;
+  /** See `ObservedLab.isFormed`. Missing if the lab always is. */
+  readonly isFormed?: () => boolean;
 }
 
 /** Observes one lab: keeps connections to its servers open, or polls them, and reports what they say. */

@@ -19,6 +19,19 @@ export const formParameter: Parameter = {
 export const shouldFormCluster = ({ settings }: Pick<LabRequest, 'settings'>): boolean =>
   settings[formParameter.key] !== false;
 
+/** Whether a lab's cluster has been formed, by its deploy or by the user. */
+export const hasFormedCluster = ({
+  request,
+  view,
+}: {
+  readonly request: LabRequest;
+  readonly view: LabView | null;
+}): boolean =>
+  shouldFormCluster(request) ||
+  (view !== null &&
+    view.forming?.isAddition !== false &&
+    view.databases.some(({ replicas }) => replicas.some(hasOwnServer)));
+
 /**
  * The marker file of a node that has run all its setup steps. Such a node is never erased by `quorate finish`, and
  * never offered those steps again.

@@ -16,7 +16,7 @@ import { refuseDuringRecovery } from './recovery/retained-nodes.ts';
 import { refuseAnyCut } from './refuse-cuts.ts';
 import { chooseJoinZone, withNodeZones } from './node-zones.ts';
 import type { JoinRequest } from '../recipes/lab.ts';
-import { shouldFormCluster } from '../recipes/by-hand.ts';
+import { hasFormedCluster } from '../recipes/by-hand.ts';
 import { pauseBeforeJoin } from './form-rest.ts';
 
 /**
@@ -29,7 +29,7 @@ export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJust
     const isWorthWaiting = hasMemberJustLeft || isElecting(view);
     return isWorthWaiting ? explainJoinRefusal(view) : null;
   };
-  const mustWait = lab.view !== null && shouldFormCluster(lab.request) && findTemporaryObstacle(lab.view) !== null;
+  const mustWait = lab.view !== null && hasFormedCluster(lab) && findTemporaryObstacle(lab.view) !== null;
   if (!mustWait) return lab;
   try {
     await deps.labs.waitFor(name, findTemporaryObstacle, {
@@ -63,7 +63,7 @@ export async function buildJoinSteps(
   refuseAnyCut(request.name, resources, 'A node cannot be added');
   await refuseDuringRecovery(deps, request.name);
   const { image, buildSteps, isInUse } = await chooseImage(deps, lab);
-  if (view !== null && shouldFormCluster(lab.request)) assertNodeCanJoin(view);
+  if (view !== null && hasFormedCluster(lab)) assertNodeCanJoin(view);
   const recipeSteps = recipe.planAddMember({ ...labState, image, node, zone, memberName, isStepByStep });
   const plan = withNodeZones(
     isStepByStep === true ? pauseBeforeJoin(recipeSteps) : recipeSteps,
@@ -75,7 +75,7 @@ export async function buildJoinSteps(
   return [
     ...steps.filter(isCheckStep),
     ...buildSteps,
-    ...changes.map((step) => (shouldFormCluster(lab.request) ? withUndoGuard(step, node) : step)),
+    ...changes.map((step) => (hasFormedCluster(lab) ? withUndoGuard(step, node) : step)),
   ];
 }
 

@@ -33,7 +33,7 @@ import { postgresDisk } from '../postgres/disk.ts';
 import { openatticFiles } from './files.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { openatticSolutions } from './solutions.ts';
-import { shouldFormCluster } from '../../core/recipes/by-hand.ts';
+import { memberMarkerFile, shouldFormCluster } from '../../core/recipes/by-hand.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streamingReplication } as const;
 
@@ -91,13 +91,17 @@ const pointHostsToNewPrimary = (drill: DrillRequest, nodes: readonly string[], p
  */
 export const openattic = defineRecipe({
   info,
-  describeClientAccess: async (lab) => ({
-    variables: {
-      OPENATTIC_URLS: lab.members.map(({ address }) => `http://${address}:8080/openattic/api`).join(','),
-      // A host that is set up by hand has no token yet.
-      ...(shouldFormCluster(lab.request) && { OPENATTIC_TOKEN: (await lab.exec(['oaconfig', 'token'])).trim() }),
-    },
-  }),
+  describeClientAccess: async (lab) => {
+    // A host that is set up by hand has no token until the lab is formed.
+    const printIfFormed = ['sh', '-c', 'test ! -e "$0" || oaconfig token', memberMarkerFile];
+    const token = (await lab.exec(shouldFormCluster(lab.request) ? ['oaconfig', 'token'] : printIfFormed)).trim();
+    return {
+      variables: {
+        OPENATTIC_URLS: lab.members.map(({ address }) => `http://${address}:8080/openattic/api`).join(','),
+        ...(token !== '' && { OPENATTIC_TOKEN: token }),
+      },
+    };
+  },
   image: 'openattic',
   sql: psql,
   logs: [postgresServerLog, agentLog],

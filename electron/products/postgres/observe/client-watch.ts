@@ -87,8 +87,9 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     const canOtherNodeRunClients = () => servers.some(({ node }) => node.name !== primary && canRunOn(node.name));
     const isSingleServerOverdue = () => servers.length === 1 && hasPersisted('no database', databaseCreationMs);
     isReadyToProbe ||=
-      servers.some(({ isLockedOut }) => isLockedOut) ||
-      (databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue()));
+      lab.isFormed &&
+      (servers.some(({ isLockedOut }) => isLockedOut) ||
+        (databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue())));
     return deduplicateRefusals(addProbeResults(database), primary);
   };
 }

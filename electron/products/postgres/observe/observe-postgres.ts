@@ -18,7 +18,6 @@ import { PostgresServerSource } from './server-source.ts';
 import { replicationLinkCommands } from './stream.ts';
 import { buildPostgresWarnings } from './warnings.ts';
 import { defaultPostgresPort } from '../commands.ts';
-import { shouldFormCluster } from '../../../core/recipes/by-hand.ts';
 
 /** The ID and the titles that a recipe gives its PostgreSQL database. */
 export type PostgresDatabaseIdentity = Pick<DatabaseView, 'id' | 'title' | 'short'>;
@@ -54,8 +53,7 @@ export function watchPostgres(
       lab.engine.exec(id, command, { timeoutMs: commandTimeoutMs * options.sockets.timeoutFactor });
     return new PostgresServerSource({ ...options, exec }, clients.name);
   });
-  // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
-  const applyClientProbes = shouldFormCluster(lab.request) ? watchPostgresClients(lab, clients) : null;
+  const applyClientProbes = watchPostgresClients(lab, clients);
   const stallDebouncer = new ProblemDebouncer(lab.reportChange);
   lab.addPart({
     // Holds back views while a stall is suspected, but only at the start: a busy standby is always behind, so it would
@@ -119,7 +117,7 @@ export function watchPostgres(
     getObservations: (hasPersisted) => {
       const servers = collectServerFacts();
       const database = buildDatabaseView(servers);
-      const probed = applyClientProbes?.(database, servers, hasPersisted) ?? { database, warnings: [] };
+      const probed = applyClientProbes(database, servers, hasPersisted);
       return {
         databases: [probed.database],
         entities: buildPostgresEntities(servers),
