@@ -6,7 +6,10 @@ import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 export function formatNextStep({ name, forming }: Pick<LabView, 'name' | 'forming'>): string[] {
   if (forming === undefined) return [];
   const { steps, next } = forming;
-  const progress = `${steps.filter(({ isDone }) => isDone).length} of ${steps.length} steps done`;
+  const progress =
+    steps.length === 0
+      ? 'steps not known yet'
+      : `${steps.filter(({ isDone }) => isDone).length} of ${steps.length} steps done`;
   const where = isOwnAction(next) ? 'On this computer:' : `On ${next.node} (\`quorate shell ${name} ${next.node}\`):`;
   return [
     '',

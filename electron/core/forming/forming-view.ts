@@ -104,6 +104,31 @@ export function buildForming(state: FormingState, view: LabView): Forming | null
   };
 }
 
+/** Describes a lab whose steps cannot be planned or read now. Returns null if no node is left to set up. */
+export function buildWaitingForming(
+  view: LabView,
+  facts: {
+    readonly pendingNodes: readonly string[];
+    readonly isAddition: boolean;
+    readonly reason: string;
+    readonly statusCommand: string;
+  },
+): Forming | null {
+  const { pendingNodes, isAddition, reason: explanation, statusCommand: command } = facts;
+  const [subject] = pendingNodes;
+  if (subject === undefined) return null;
+  const node = view.nodes.find(({ name, state }) => state === 'running' && hasJoined(view, name))?.name ?? subject;
+  const names = isAddition
+    ? pendingNodes
+    : view.nodes.filter((one) => one.auxiliary === undefined).map(({ name }) => name);
+  return {
+    isAddition,
+    steps: [],
+    next: buildCommandStep('wait', 'Wait for the cluster', { node, subject, explanation, command }),
+    nodes: names.map((name) => ({ node: name, state: hasJoined(view, name) ? 'member' : 'outside' })),
+  };
+}
+
 function maskMistake(
   { node, title, meaning, command, quote, at }: JoinMistake,
   mask: (text: string) => string,

@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { Forming } from '../../../shared/model/forming.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
@@ -7,9 +8,9 @@ import { getAuxiliaryRole } from '../../engines/labels.ts';
 import { deriveLabSubnets } from '../../engines/subnets.ts';
 import { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import { PolledSource } from '../observers/polled-source.ts';
-import { memberMarkerFile, findFounder } from '../recipes/by-hand.ts';
+import { findFounder, hasJoined, memberMarkerFile, shouldFormCluster } from '../recipes/by-hand.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { isFormed, type FormingState, listOverdueNodes } from './forming-view.ts';
+import { buildWaitingForming, isFormed, type FormingState, listOverdueNodes } from './forming-view.ts';
 import { planPaused } from './paused-plan.ts';
 import { readMarkers, readProgress } from './progress.ts';
 import { isJoinedByHand } from './typed-commands.ts';
@@ -28,6 +29,9 @@ type Engine = Pick<NodeAccess, 'exec'>;
 
 /** How long a node may take to become a member after its last step. A single inspection waits that long. */
 const startMs = 7000;
+
+/** A read that takes longer is shown as a wait. A quicker one would only make the card flicker. */
+const slowReadMs = 2000;
 
 /** Lists the nodes that the user makes members. */
 export const listNodesJoinedByHand = ({ nodes }: FoundResources): readonly FoundNode[] =>
@@ -74,14 +78,15 @@ export async function readFormingState(
     view,
     earlier: isSamePlan ? earlier.progress : undefined,
   });
-  // A program without arguments would wait for input.
-  const statusCommand = recipe.info.console.find((line) => line.includes(' ')) ?? 'ps -e';
   const rules = recipe.getRoleRules?.(lab) ?? {};
   const nodesWithoutReplica = plan.nodes.filter((node) =>
     view.databases.every(({ id }) => rules[id]?.getsServer?.(node, 0) === false),
   );
-  return { plan, progress, statusCommand, nodesWithoutReplica, startingNodes: [] };
+  return { plan, progress, statusCommand: getStatusCommand(recipe), nodesWithoutReplica, startingNodes: [] };
 }
+
+/** Returns the product's command that shows the cluster. A program without arguments would wait for input. */
+const getStatusCommand = ({ info }: Recipe): string => info.console.find((line) => line.includes(' ')) ?? 'ps -e';
 
 /**
  * Returns the node that has created the cluster, or null. A primary says more than the leader of its manager's store.
@@ -122,9 +127,11 @@ export class FormingWatch extends PolledSource {
   #state: FormingState | null = null;
   /** For each node that should be a member by now: since when that is so. */
   #doneSince = new Map<string, Millis>();
+  /** Why the recipe cannot plan the join now. */
   #refusal: string | null = null;
   #hasRead = false;
   #hasFormed = false;
+  #followedSince: Millis = 0;
   #isChangedByRun = false;
   readonly #markers = new Map<string, boolean>();
 
@@ -144,9 +151,20 @@ export class FormingWatch extends PolledSource {
     return this.#hasFormed;
   }
 
-  /** Why the recipe cannot plan the join now, or null. */
-  get refusal(): string | null {
-    return this.#refusal;
+  /**
+   * Describes a lab whose steps are not known, although a node may still have to join, or returns null. Without it, a
+   * script would take the lab for formed.
+   */
+  describeUnknownSteps(view: LabView): Forming | null {
+    const isSlow = !this.#hasRead && this.context.now() - this.#followedSince > slowReadMs;
+    const reason = this.#refusal ?? (isSlow ? 'The nodes have not shown yet which steps are done.' : null);
+    if (this.#lab === null || this.#state !== null || reason === null) return null;
+    const { recipe, resources } = this.#lab;
+    const pendingNodes = listNodesJoinedByHand(resources)
+      .filter(({ id, node }) => !(this.#markers.get(id) ?? hasJoined(view, node)))
+      .map(({ node }) => node);
+    const isAddition = shouldFormCluster(view.request) || [...this.#markers.values()].includes(true);
+    return buildWaitingForming(view, { pendingNodes, isAddition, reason, statusCommand: getStatusCommand(recipe) });
   }
 
   /** Whether a node is about to become a member, or to show a mistake. */
@@ -160,6 +178,7 @@ export class FormingWatch extends PolledSource {
 
   /** To be called with each view in which all nodes have responded, and which no run is changing. */
   follow(lab: WatchedLab): void {
+    if (this.#lab === null) this.#followedSince = this.context.now();
     this.#lab = lab;
     this.#isChangedByRun = false;
     if (!this.#hasRead) void this.poll();

@@ -4,7 +4,8 @@ import type { NodeJoin } from '../../../shared/model/forming.ts';
 export const formingWords = {
   title: 'Form the cluster',
   additionTitle: (node: string) => `Join ${node}`,
-  progress: (doneCount: number, count: number) => `${doneCount} of ${count} steps done`,
+  progress: (doneCount: number, count: number) =>
+    count === 0 ? 'steps not known yet' : `${doneCount} of ${count} steps done`,
   on: (node: string) => `on ${node}`,
   next: (title: string) => `Next: ${title}`,
   run: 'Run',

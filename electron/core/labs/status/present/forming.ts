@@ -16,14 +16,12 @@ import type { NodeEvidence } from '../../../../../shared/model/evidence.ts';
  * its node follow, however many databases show it.
  */
 export function withForming(plainView: LabView, { observers }: Pick<PassContext, 'observers'>): LabView {
-  const { state = null, refusal = null } = observers?.formingWatch ?? {};
-  if (plainView.runId !== null) return plainView;
-  const unchecked =
-    refusal === null
-      ? plainView.unchecked
-      : [...(plainView.unchecked ?? []), { subject: 'the steps of the join', reason: refusal }];
-  const forming = state === null ? null : buildForming(state, plainView);
-  if (state === null || forming === null) return { ...plainView, ...(unchecked && { unchecked }) };
+  const watch = observers?.formingWatch ?? null;
+  if (watch === null || plainView.runId !== null) return plainView;
+  const { state } = watch;
+  const forming = state === null ? watch.describeUnknownSteps(plainView) : buildForming(state, plainView);
+  if (forming === null) return plainView;
+  if (state === null) return { ...plainView, forming };
   const waitingNodes = listWaitingNodes(state, plainView);
   const hasWorked =
     forming.isAddition || plainView.databases.some(({ leaderlessSince }) => leaderlessSince !== undefined);
