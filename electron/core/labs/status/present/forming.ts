@@ -60,9 +60,11 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
     ...(quote && { quote }),
   };
   const follows = (warning: Warning) =>
-    (listSubjects(warning).includes(node) || (isSecondCluster && warning.code === 'database/split')) &&
-    !/^(?:link|node\/away)/.test(warning.code);
-  const warnings = view.warnings.map((one) => (follows(one) ? { ...one, followsFrom: toReference(cause) } : one));
+    listSubjects(warning).includes(node) && !/^(?:link|node\/away)/.test(warning.code);
+  // Two primaries that never shared their data are no split brain, and the advice for one does not hold.
+  const warnings = view.warnings
+    .filter(({ code }) => !isSecondCluster || code !== 'database/split')
+    .map((one) => (follows(one) ? { ...one, followsFrom: toReference(cause) } : one));
   return { ...formingView, warnings: [cause, ...warnings] };
 }
 
