@@ -94,7 +94,9 @@
       {#if mistake !== undefined}
         <li class="mistake" class:severe={!isSecondCluster}><Mistake {mistake} isSevere={!isSecondCluster} /></li>
       {/if}
-      <li class="next" aria-current="step" bind:this={nextElement}><Next {next} {tasks} {isBusy} onRun={run} /></li>
+      <li class="next" aria-current="step" bind:this={nextElement}>
+        {#key next.id}<Next {next} {tasks} {isBusy} onRun={run} />{/key}
+      </li>
       {@render rows(laterSteps)}
     </ol>
     {#if next.kind !== 'reset'}

@@ -18,6 +18,8 @@
     onRun: () => void;
   }
   let { next, tasks, isBusy, onRun }: Props = $props();
+  /** The whole text can contain secrets, so it is only in the page on request. */
+  let showsAllLines = $state(false);
   const lineCount = $derived(next.command.split('\n').length);
 </script>
 
@@ -34,11 +36,12 @@
         <code><Unbroken text={next.shown} /></code><Icon icon={SquareTerminal} size={14} />
       </button>
     {/if}
-    {#if next.explanation !== '' || lineCount > 1}
-      <p>
-        <Unbroken text={next.explanation} />
-        {#if lineCount > 1}<span class="sub">{words.moreLines(lineCount)}.</span>{/if}
-      </p>
+    {#if next.explanation !== ''}<p><Unbroken text={next.explanation} /></p>{/if}
+    {#if lineCount > 1}
+      <details bind:open={showsAllLines}>
+        <summary class="sub t12">{words.moreLines(lineCount)}</summary>
+        {#if showsAllLines}<pre>{next.command}</pre>{/if}
+      </details>
     {/if}
     {#if next.kind === 'reset'}
       <Button kind="primary" onclick={() => void tasks.reset(next.node)}>{words.reset(next.node)}</Button>
@@ -83,6 +86,16 @@
   }
   .command > :global(svg) {
     flex: none;
+  }
+  summary {
+    cursor: pointer;
+  }
+  pre {
+    margin: 4px 0 0;
+    font-size: 11.5px;
+    line-height: 17px;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
   }
   code {
     display: -webkit-box;

@@ -10,7 +10,7 @@ export const formingWords = {
   next: (title: string) => `Next: ${title}`,
   run: 'Run',
   typeOnly: (node: string) => `Type it into the terminal of ${node}, without running it`,
-  moreLines: (count: number) => `Run types ${count} lines`,
+  moreLines: (count: number) => `Show all ${count} lines that Run types`,
   byHandHint: 'Or type the commands yourself.',
   runAll: 'Run all remaining',
   fold: 'Fold the steps',

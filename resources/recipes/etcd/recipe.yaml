@@ -115,7 +115,7 @@ join:
     retry: [unhealthy cluster]
     timeout: 30
   - title: Start etcd
-    explanation: etcd starts with the settings of the leader, and with the list of members that it must find.
+    explanation: etcd needs the printed initial-cluster, and initial-cluster-state existing, in /etc/etcd.yaml. Without them it starts a cluster of its own.
     done: *started
     run: |
       cluster=$(sed -n 's/^ETCD_INITIAL_CLUSTER=//p' <<<"$added")

@@ -21,7 +21,7 @@ it.for([
 });
 
 it("shows the last line of a script that runs the product, or else the script's beginning", () => {
-  expect(findMainLine('# note\nx=1\nctl add \\\n  --now\necho done\n', ['ctl'])).toBe('ctl add   --now');
-  expect(findMainLine('cat >/etc/x\nsystemctl enable --now db\n', [])).toBe('systemctl enable --now db');
+  expect(findMainLine('# note\nx=1\nctl add \\\n  --now\necho done\n', ['ctl'])).toBe('… ctl add   --now …');
+  expect(findMainLine('cat >/etc/x\nsystemctl enable --now db\n', [])).toBe('… systemctl enable --now db');
   expect(findMainLine('# note\nx=1\necho $x\n', [])).toBe('x=1 …');
 });

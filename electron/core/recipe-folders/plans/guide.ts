@@ -69,7 +69,10 @@ const worksAsMember = ({ databases }: LabView, node: string): boolean =>
     return replica !== undefined && isWorking(replica) && !isLearner;
   });
 
-/** Returns the last line of a script that runs one of the product's programs or starts a service, or else its first. */
+/**
+ * Returns the last line of a script that runs one of the product's programs or starts a service, or else its first.
+ * Dots stand for the other lines, since that line alone may do something else.
+ */
 export function findMainLine(script: string, programs: readonly string[]): string {
   const lines = script
     .replaceAll('\\\n', '')
@@ -77,7 +80,8 @@ export function findMainLine(script: string, programs: readonly string[]): strin
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'));
   const runsProduct = (line: string) => [...programs, 'systemctl'].includes(line.split(' ')[0] ?? '');
-  return lines.findLast(runsProduct) ?? (lines.length > 1 ? `${lines[0] ?? ''} …` : (lines[0] ?? ''));
+  const index = Math.max(lines.findLastIndex(runsProduct), 0);
+  return `${index > 0 ? '… ' : ''}${lines[index] ?? ''}${index < lines.length - 1 ? ' …' : ''}`;
 }
 
 /**
