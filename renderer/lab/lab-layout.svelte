@@ -217,6 +217,10 @@
   .rows .cards > :global([data-region='incident'].open) {
     flex-shrink: 1;
   }
+  /* Below an incident, the next step of forming keeps room for its command and its button. */
+  .rows .cards > :global([data-region='incident'] + [data-region='forming'].open) {
+    min-height: min(340px, 55%);
+  }
   /* Above a terminal, each card would get only a few lines, so the cards scroll together. */
   @media (max-height: 699px) {
     .cards {

@@ -106,11 +106,15 @@
   const showsLabGoneNotice = $derived(isLabGone && !isResultsRoute && !mayWalkthroughReplaceLab);
   /** Whether a challenge hides everything that the product reports. Keep writing is not offered then. */
   const isConcealedByChallenge = $derived(lab.liveView?.concealed === true);
-  /** The incident to show. A shown run explains the faults that it causes itself. */
-  const incident = $derived(
-    showsRunOrDrill && !isLabIdle && services.incident.incident?.story === null ? null : services.incident.incident,
-  );
   const forming = $derived(lab.liveView?.forming);
+  /** The incident to show. A shown run explains the faults that it causes itself. */
+  const incident = $derived.by(() => {
+    const current = services.incident.incident;
+    if (current === null || (showsRunOrDrill && !isLabIdle && current.story === null)) return null;
+    // It would wait for a healthy lab, and only the next step of forming leads there.
+    const isOver = ['recovering', 'recovered'].includes(current.story?.phase ?? '');
+    return forming !== undefined && isOver ? null : current;
+  });
   const hasRightColumn = $derived(
     showsRunOrDrill ||
       forming !== undefined ||
