@@ -13,7 +13,12 @@ it('shows a wait while a node that is no member does not answer, so that the lab
     resources: { nodes: [node] },
     view,
   } as unknown as WatchedLab;
-  const watch = new FormingWatch({ engine: { exec: () => new Promise(() => {}) }, now: Date.now, onChange: () => {} });
+  const watch = new FormingWatch({
+    engine: { exec: () => new Promise(() => {}) },
+    now: Date.now,
+    onChange: () => {},
+    onFormed: () => {},
+  });
   watch.follow(lab);
   expect(watch.describeUnknownSteps(lab.view)).toBeNull();
   vi.advanceTimersByTime(3000);

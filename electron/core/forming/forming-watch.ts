@@ -136,7 +136,13 @@ export class FormingWatch extends PolledSource {
   readonly #markers = new Map<string, boolean>();
 
   constructor(
-    private readonly context: { readonly engine: Engine; readonly now: () => Millis; readonly onChange: () => void },
+    private readonly context: {
+      readonly engine: Engine;
+      readonly now: () => Millis;
+      readonly onChange: () => void;
+      /** Called when the nodes have got new baselines. */
+      readonly onFormed: () => void;
+    },
   ) {
     super(context.now);
   }
@@ -205,6 +211,7 @@ export class FormingWatch extends PolledSource {
       if (isComplete) {
         await markAsFormed(engine, lab, state.plan.nodes);
         this.#markers.clear();
+        if (!this.closed) this.context.onFormed();
       }
       const doneNodes = state === null ? [] : listOverdueNodes(state, lab.view);
       this.#doneSince = new Map(doneNodes.map((node) => [node, this.#doneSince.get(node) ?? now()]));

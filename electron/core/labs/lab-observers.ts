@@ -138,15 +138,14 @@ export class LabObservers {
   /** Passes the lab's current nodes on to each source. It also starts the optional sources that are needed. */
   followNodes({ needsUsage, needsEvidence }: { readonly needsUsage: boolean; readonly needsEvidence: boolean }): void {
     const { listing, nodes, links } = this.resources;
-    const { lab, engine, records, now } = this.dependencies;
-    const { recipe, onChange } = this;
-    const readLastChangeTime = () => this.#readLastChangeTime();
-    if (needsEvidence && records.gathersEvidence === true)
-      this.evidence ??= new LabEvidence({ lab, engine, recipe, now, readLastChangeTime, onChange });
+    const { engine, records, now } = this.dependencies;
+    const { onChange } = this;
+    if (needsEvidence && records.gathersEvidence === true) this.evidence ??= this.#openEvidence();
     this.snapshotWatch?.updateNodes(listing.nodes);
     if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange });
     this.usagePoll?.setNodes(listing.nodes);
-    if (listNodesJoinedByHand(listing).length > 0) this.formingWatch ??= new FormingWatch({ engine, now, onChange });
+    if (listNodesJoinedByHand(listing).length > 0)
+      this.formingWatch ??= new FormingWatch({ engine, now, onChange, onFormed: () => this.#renewEvidence() });
     this.#followClients();
     this.productObserver.updateNodes(withTimeoutFactor(nodes, links));
   }
@@ -156,6 +155,26 @@ export class LabObservers {
     const { recipe, resources } = this;
     if (view.runId !== null || this.openRunWatch?.isChangedByOtherProcess === true) this.formingWatch?.pause();
     else if (this.hasFirstResponses) this.formingWatch?.follow({ recipe, resources: resources.listing, view });
+  }
+
+  #openEvidence(): LabEvidence {
+    const { lab, engine, now } = this.dependencies;
+    const { recipe, onChange } = this;
+    return new LabEvidence({
+      lab,
+      engine,
+      recipe,
+      now,
+      readLastChangeTime: () => this.#readLastChangeTime(),
+      onChange,
+    });
+  }
+
+  /** Forgets what was compared with the old baselines. */
+  #renewEvidence(): void {
+    this.evidence?.close();
+    this.evidence &&= this.#openEvidence();
+    this.onChange();
   }
 
   #followClients(): void {
