@@ -154,6 +154,16 @@ it.for([
   expect(form('lxd', buildView({ 'node-1': {} }), { typedCommands })?.next.kind).toBe(kind);
 });
 
+it('starts a daemon that a join has not found, and then stops saying that it is down', () => {
+  const typedCommands = [failure('node-2', 'microovn cluster join x', 'dial unix control.socket: no such file')];
+  const view = buildView({ 'node-1': {} });
+  const remedies = [{ do: 'type', node: 'node-2', command: 'snap start microovn.daemon' }] as const;
+  const warnings = [{ code: 'daemon/stopped', node: 'node-2', message: '', remedies }] as const;
+  const { next } = form('microovn', { ...view, warnings }, { typedCommands }) ?? {};
+  expect(next).toMatchObject({ kind: 'repair', command: 'snap start microovn.daemon' });
+  expect(form('microovn', view, { typedCommands })?.mistake).not.toHaveProperty('meaning');
+});
+
 it('names a second cluster in the headline, and a cluster of one member without a warning colour', () => {
   const getVerdict = (view: LabView) =>
     computeVerdict({ ...view, forming: form('microovn', view) ?? undefined } as LabView, 0);

@@ -50,7 +50,7 @@ test('microovn: a damaged, a wrong, a used and an expired token, a taken name, a
   await expectMistake(lab, 'node-4', /used or has expired/);
   await fails(lab, 'node-4', `microovn cluster join ${await lab.read('node-1', 'microovn cluster add node-2')}`);
   await expectMistake(lab, 'node-4', /not created for node-4/);
-  const brief = await lab.read('node-1', 'microovn cluster add node-3 --timeout 1 && sleep 1');
+  const brief = await lab.read('node-1', 'microovn cluster add node-3 --timeout 0.0003 && sleep 2');
   await fails(lab, 'node-3', `microovn cluster join ${brief}`);
   expect(await expectMistake(lab, 'node-3', /expired/)).toMatchObject({ title: 'Create a token for node-3' });
   await lab.follow(untilNext('Join node-3'));

@@ -265,7 +265,7 @@ function findWayOut(
     return buildCommandStep('repair', `Repair ${remedy.node}`, {
       node: remedy.node,
       subject,
-      explanation: '',
+      explanation: kind === 'stuck' ? '' : (warning?.message ?? ''),
       command: remedy.command,
     });
   if (kind === 'failed-command' && isRetryUseless !== true && !isHalfMember(view, subject)) return null;

@@ -16,7 +16,7 @@ export interface FoundMistake extends JoinMistake {
   readonly kind: 'second-cluster' | 'failed-command' | 'stuck';
   /** Whether another attempt of the failed command is unlikely to help. */
   readonly isRetryUseless?: boolean;
-  /** The observer's warning, if the mistake is one. */
+  /** The observer's warning about the mistake, if there is one. */
   readonly warning?: Warning;
 }
 
@@ -72,7 +72,12 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
   const findCause = ({ output }: TypedCommand) => findCauseLine(output.replaceAll('^C', ''));
   const cause = findCause(typed);
   const known = isInterrupted ? undefined : explainKnownError(step, typed.output);
-  const meaning = isInterrupted ? 'The command was interrupted before it had ended.' : known?.message;
+  const daemonWarning = view.warnings.find(
+    ({ node, remedies = [] }) => node === typed.node && remedies[0]?.do === 'type',
+  );
+  const hasPassed = known?.needsDaemon === true && daemonWarning === undefined;
+  const explanation = hasPassed ? undefined : known?.message;
+  const meaning = isInterrupted ? 'The command was interrupted before it had ended.' : explanation;
   // The texts of two attempts differ if each has a token of its own.
   const sameFailures = failures.filter((one) => one.step === step && findCause(one.typed) === cause);
   return {
@@ -83,6 +88,7 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
     ...(meaning !== undefined && { meaning }),
     ...(cause !== '' && { quote: { node: typed.node, text: cause } }),
     at: typed.at,
+    ...(known?.needsDaemon === true && daemonWarning !== undefined && { warning: daemonWarning }),
     isRetryUseless: known === undefined ? sameFailures.length > 1 : known.needsReset === true,
   };
 }
@@ -123,7 +129,7 @@ function findAttemptedStep(
  * Returns a command's program and subcommands, e.g. `microovn cluster join`, without what a user may type otherwise.
  */
 function listLeadingWords(line: string): readonly string[] {
-  const [program = '', ...args] = (line.replace(/^runuser .*? -- /, '').split(' ') ?? []).filter(
+  const [program = '', ...args] = (line.replace(/^(?:… )?(?:runuser .*? -- )?/, '').split(' ') ?? []).filter(
     (word) => !word.startsWith('-'),
   );
   const subcommandCount = args.findIndex((word) => !/^[a-z][a-z_-]*$/.test(word));

@@ -168,6 +168,8 @@ class ClientPaths implements ObserverPart {
     this.#replicas = database.replicas;
     this.#replicaNodes = database.replicas
       .filter(({ kind, foreign }) => kind !== 'none' && foreign !== true)
+      // A silent node may not have joined yet, and then has no client's credentials.
+      .filter(({ kind, role }) => this.lab.isFormed || kind !== 'unknown' || role !== null)
       .map(({ node }) => node);
     if (!this.#isClosed && database.outage === undefined && isStatusInDoubt(database)) return this.#fallBack(database);
     const allPaths = this.#updatePaths(this.#isClosed ? [] : this.#listTargets(database));

@@ -78,6 +78,8 @@ export interface FailureExplanation {
   readonly fix?: string;
   /** The attempt has left something behind that makes every further one fail, until the node is reset. */
   readonly needsReset?: true;
+  /** The command has found no daemon to talk to, about which the observer warns for as long as that lasts. */
+  readonly needsDaemon?: true;
 }
 
 /** Decides from the observed lab whether a failed command may be retried. */

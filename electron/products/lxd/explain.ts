@@ -123,6 +123,7 @@ const knownErrors: readonly KnownError[] = [
       return {
         message: `The ${productName} daemon on ${node} is not running.`,
         fix: `Run \`${startLine}\` on ${node}. \`${logLine}\` shows why it stopped.`,
+        needsDaemon: true,
       };
     },
   ],

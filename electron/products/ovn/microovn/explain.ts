@@ -33,7 +33,7 @@ export function explainMicroovnError(output: string, { node }: NodeCommand): Fai
     [/Database is online/, { message: `${node} is already a member.` }],
     [
       /control\.socket.*(no such file|connection refused)/s,
-      { message: `The daemon on ${node} is not running.`, fix: 'Check its log, then retry.' },
+      { message: `The daemon on ${node} is not running.`, fix: 'Check its log, then retry.', needsDaemon: true },
     ],
     [
       /Found no voters to transfer leadership to/,
