@@ -18,5 +18,7 @@ export function listHeadlineRepairs(
   const repairs = listRepairs(lab, recipe?.actions ?? []);
   // An amber headline on a healthy lab means that it cannot lose a node.
   const isTooSmall = headlineColour === 'warn' && isHealthy && recipe?.canResize === true;
-  return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;
+  return repairs.length === 0 && isTooSmall && lab.state !== 'forming' && lab.forming === undefined
+    ? [{ do: 'add-member' }]
+    : repairs;
 }

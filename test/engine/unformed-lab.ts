@@ -27,7 +27,9 @@ export async function deployByHand(purpose: string, recipe: string, ...args: rea
       const { exitCode, stdout, stderr } = await (kind === 'reset'
         ? quorate(...command.split(' ').slice(1), '--yes')
         : quorate('exec', lab.name, node, '--', 'bash', '-c', command));
-      if (kind !== 'wait') expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
+      // What a failed join has left in its node can show only in the next attempt, after which the reset is offered.
+      const isLastAttempt = exitCode !== 0 && mayReset && (await inspect()).forming?.next.kind === 'reset';
+      if (kind !== 'wait' && !isLastAttempt) expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
       titles.push(title);
     }
   };

@@ -22,7 +22,11 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /This server is already clustered/,
-    (node) => ({ message: `${node} is already a member.`, fix: 'Retry. Existing members are not changed.' }),
+    (node) => ({
+      message: `${node} regards itself as a member already.`,
+      fix: 'Retry. Existing members are not changed.',
+      needsReset: true,
+    }),
   ],
   [
     /certificate is valid for 127\.0\.0\.1/,
