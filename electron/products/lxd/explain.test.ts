@@ -9,7 +9,7 @@ const explained = (output: string) =>
 describe('an error of LXD', () => {
   // Recorded with LXD 5.0.2 in test/fixtures/lxd, or seen on a busy machine.
   it.each([
-    ['Error: This server is already clustered', 'node-2 is already a member.'],
+    ['Error: This server is already clustered', 'node-2 regards itself as a member already.'],
     ['… x509: certificate is valid for 127.0.0.1, ::1, not 10.55.60.171', 'This is not the certificate of the cluster'],
     ['Error: … Failed to add server cert to cluster: not authorized', 'node-2 used a wrong trust password.'],
     [
