@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Forming } from '../model/forming.ts';
+import { explainServersDown } from './servers-down.ts';
 import { buildVerdictInput, notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import {
@@ -264,6 +266,15 @@ it.each([
     mark: 'danger',
     detail: `node-1 has the only copy, and is ${how}`,
   });
+});
+
+it('credits no node with the only copy of a database that the user has not created yet', () => {
+  const none = { kind: 'none', leads: null, role: null } as const;
+  const gone = { ...none, kind: 'gone', answers: false } as const;
+  const database = withReplicaOverrides(activeBackup(copies(2)), { 'node-1': gone, 'node-2': none });
+  const forming = { isAddition: false, steps: [], nodes: [], next: { title: '' } } as unknown as Forming;
+  const explain = (facts: object) => explainServersDown(database, { ...buildVerdictInput([database]), ...facts });
+  expect([explain({}), explain({ forming })].map((text) => text?.includes('only copy'))).toEqual([true, false]);
 });
 
 describe('a database whose servers were all down before the first poll', () => {

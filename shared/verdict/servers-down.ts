@@ -29,7 +29,10 @@ export function explainServersDown({ replicas, short }: DatabaseView, lab: Verdi
   const servers = replicas.filter(({ kind, foreign }) => kind !== 'none' && foreign !== true);
   const hasClientNode = replicas.some(({ kind, answers }) => kind === 'none' && answers);
   const [first, second] = servers;
-  const condition = first === undefined || second !== undefined || !hasClientNode ? null : describeAbsence(first);
+  // While the user forms a lab, a database of which no server was seen may not have been created yet.
+  const mayNotExist = lab.forming?.isAddition === false && first?.role === null;
+  const isOnlyCopy = first !== undefined && second === undefined && hasClientNode && !mayNotExist;
+  const condition = isOnlyCopy ? describeAbsence(first) : null;
   if (condition !== null) return `${first?.node} has the only copy, and is ${condition}`;
   const memberServers = servers.filter(({ node }) => isMember(node));
   // A run may still be starting the servers.

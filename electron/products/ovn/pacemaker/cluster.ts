@@ -237,7 +237,7 @@ export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'>
           id: `start:${node}`,
           result: 'Start the cluster',
           subject: node,
-          title: `Start the cluster on ${node}`,
+          title: `Enable and start the cluster on ${node}`,
           explanation: 'Corosync looks for the other members, and Pacemaker runs resources once they have a quorum.',
           probe: shellProbe(node, 'systemctl -q is-active pacemaker && systemctl -q is-enabled pacemaker'),
           isDone: onlyByProbe,
