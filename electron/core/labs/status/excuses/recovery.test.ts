@@ -199,6 +199,13 @@ it('excuses a member that is marked offline once more after the lab was healthy,
   expect([getCause(7000), getCause(31_000)]).toEqual(['start', undefined]);
 });
 
+it("excuses a client's failure on a member for as long as that member's late Offline", () => {
+  const offline: Warning = { code: 'replica/offline', message: '', ...unknown, node: 'node-1', database: 'nb' };
+  const warnings = [{ ...offline, code: 'client/unreachable' } as const, offline];
+  const view = afterKill().explainWarnings(viewAt(12_000, warnings, { since: start }, healthy));
+  expect(view.warnings.map(({ recoversFrom }) => recoversFrom)).toEqual(['start', 'start']);
+});
+
 it.for(['client/unreachable', 'client/refused'] as const)(
   'takes %s elsewhere for an effect, just after a fault',
   (code) => {

@@ -66,7 +66,10 @@ export class Recovery {
       for (const one of returns) one.hasCaughtUp ||= isHealthy || worksInDegradedLab(view, one.node);
     }
     const isLateFailure = (one: Return, warning: Warning) =>
-      isClientWarning(warning) && warning.isCauseUnknown === true && getAgeMs(one) <= periodsMs.clientFailure;
+      isClientWarning(warning) &&
+      warning.isCauseUnknown === true &&
+      (getAgeMs(one) <= periodsMs.clientFailure ||
+        view.warnings.some((other) => other.node === warning.node && isLateOffline(one, other)));
     // A round of heartbeats that began during the fault can end after it, and mark any member as offline.
     const isLateOffline = (one: Return, { code, isCauseUnknown }: Warning) =>
       code === 'replica/offline' && isCauseUnknown === true && getAgeMs(one) <= periodsMs.reconnect;
