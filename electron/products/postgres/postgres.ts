@@ -68,6 +68,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
       commands: [
         `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPasswordCommand}) psql -h 127.0.0.1 -p $port -U ${appRoleName} ${appRoleName}`,
       ],
+      where: { setting: 'form', is: true },
     },
   ],
   privileges: [rootPrivilege],
