@@ -41,5 +41,7 @@ it('notices that the files of a stopped server in a running node were replaced, 
   await vi.advanceTimersByTimeAsync(2000);
   expect(build()).toMatchObject({ clusterId: 'new' });
   memberships.close();
-  expect(vi.getTimerCount()).toBe(0);
+  const readCount = files.reads.length;
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(files.reads).toHaveLength(readCount);
 });

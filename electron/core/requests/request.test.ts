@@ -37,6 +37,7 @@ describe('readRequest', () => {
         version: 'current',
         demo: true,
         example: false,
+        form: true,
         namespaces: false,
       },
     });
@@ -57,6 +58,7 @@ describe('readRequest', () => {
         version: 'current',
         demo: false,
         example: false,
+        form: true,
         namespaces: false,
       },
     });
