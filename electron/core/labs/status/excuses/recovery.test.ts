@@ -199,6 +199,15 @@ it('excuses a member that is marked offline once more after the lab was healthy,
   expect([getCause(7000), getCause(31_000)]).toEqual(['start', undefined]);
 });
 
+it('excuses a late Offline whose cause was read from a line of the fault, but not from a later line', () => {
+  const getCause = (at: number) => {
+    const quote = { node: 'node-1', text: 'i/o timeout', log: { file: 'db', at } };
+    const offline: Warning = { code: 'replica/offline', message: '', fix: '', node: 'node-1', database: 'nb', quote };
+    return afterKill().explainWarnings(viewAt(4000, [offline], { since: start }, healthy)).warnings[0]?.recoversFrom;
+  };
+  expect([getCause(start - 5000), getCause(start + 2000)]).toEqual(['start', undefined]);
+});
+
 it("excuses a client's failure on a member for as long as that member's late Offline", () => {
   const offline: Warning = { code: 'replica/offline', message: '', ...unknown, node: 'node-1', database: 'nb' };
   const warnings = [{ ...offline, code: 'client/unreachable' } as const, offline];

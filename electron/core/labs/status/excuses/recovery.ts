@@ -71,8 +71,10 @@ export class Recovery {
       (getAgeMs(one) <= periodsMs.clientFailure ||
         view.warnings.some((other) => other.node === warning.node && isLateOffline(one, other)));
     // A round of heartbeats that began during the fault can end after it, and mark any member as offline.
-    const isLateOffline = (one: Return, { code, isCauseUnknown }: Warning) =>
-      code === 'replica/offline' && isCauseUnknown === true && getAgeMs(one) <= periodsMs.reconnect;
+    const isLateOffline = (one: Return, { code, isCauseUnknown, quote }: Warning) =>
+      code === 'replica/offline' &&
+      (isCauseUnknown === true || (quote?.log?.at ?? Infinity) < one.since) &&
+      getAgeMs(one) <= periodsMs.reconnect;
     const canCause = (one: Return, warning: Warning) =>
       one.hasCaughtUp
         ? isLateFailure(one, warning) ||
@@ -94,6 +96,12 @@ export class Recovery {
       nodes,
       announce: (shown) => ({
         ...(isOnlyIncompleteBy(shown, nodes) ? withState(shown, this.#stateBefore) : shown),
+        // A line that was logged during the fault shows no cause of its own.
+        warnings: shown.warnings.map((warning) =>
+          hasServer && active.some((one) => isLateOffline(one, warning))
+            ? { ...warning, isCauseUnknown: true }
+            : warning,
+        ),
         recovering: active.map(({ node, from, since, until }) => ({ node, from, since, until })),
       }),
       explains: (warning, isCausedByNodes) =>
