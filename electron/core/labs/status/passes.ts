@@ -33,7 +33,7 @@ const explain: readonly Pass[] = [
   (view, { resources }) => ({ ...view, warnings: withLinkWarnings(view, resources.links) }),
   withoutUnrelatedQuotes,
   (view, { resources }) => (resources.recipe?.info.canResize === true ? withReplacementAdvice(view) : view),
-  (view, { actions }) => withStaleMembershipWarnings(view, actions),
+  (view, { actions, hasPersisted }) => withStaleMembershipWarnings(view, actions, hasPersisted),
   (view, { actions }) => withoutHarmfulErasure(view, actions),
   (view, { actions, hasPersisted }) => withMissingWarnings(view, actions, hasPersisted),
 ];

@@ -25,10 +25,11 @@ const stoppedWarning = (node: string): Warning => ({
   database: 'nb',
   ...advise('lab', 'Start it', { do: 'type', node, command: 'systemctl start nb' }),
 });
-const check = (overrides: Partial<LabView> = {}) =>
+const check = (overrides: Partial<LabView> = {}, hasPersisted = true) =>
   withStaleMembershipWarnings(
     threeNodeLab([recovered], { warnings: ['node-2', 'node-3'].map(stoppedWarning), ...overrides }),
     [],
+    () => hasPersisted,
   );
 
 it('replaces the advice to start the old servers, and advises nothing while the better data is not known', () => {
@@ -54,4 +55,10 @@ it('does not let the old voters be replaced as if they had been removed', () => 
   const advice = advise('lab', 'Replace it', { do: 'replace-member', node: 'node-2' });
   const warnings: Warning[] = [{ code: 'node/not-a-member', message: 'No member.', node: 'node-2', ...advice }];
   expect(listRepairs(check({ warnings }), [])).toEqual([]);
+});
+
+it('waits before it believes the member list of a server that has just started', () => {
+  const nodes = threeNodeLab([recovered]).nodes.map((node) => ({ ...node, since: 100_000 }));
+  const isWarned = (at: number) => check({ nodes, at }, false).warnings.some(({ code }) => code.includes('stale'));
+  expect([isWarned(101_000), isWarned(120_000)]).toEqual([false, true]);
 });

@@ -20,13 +20,29 @@ import {
   type StaleServer,
 } from '../../../../../shared/verdict/stale-membership.ts';
 import { isServerDownWarning, isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.ts';
+import type { HasPersisted } from '../../../observers/problem-debouncer.ts';
+
+/** A server that has just started replays its log, and passes through each member list that it ever had. */
+const replay = { withinMs: 15_000, lastsMs: 3000 };
 
 /**
  * Adds a warning for each node whose servers no longer belong to the lab's cluster, and removes the advice to start
  * or erase them from the other warnings.
  */
-export function withStaleMembershipWarnings(view: LabView, actions: readonly ActionInfo[]): LabView {
-  const staleServers = listStaleServers(view);
+export function withStaleMembershipWarnings(
+  view: LabView,
+  actions: readonly ActionInfo[],
+  hasPersisted: HasPersisted,
+): LabView {
+  const hasJustStarted = (node: string) =>
+    view.nodes.some(
+      ({ name, state, since }) =>
+        name === node && state === 'running' && view.at - (since ?? -Infinity) < replay.withinMs,
+    );
+  const staleServers = listStaleServers(view).filter(
+    ({ node, otherQuorum, database }) =>
+      ![node, ...otherQuorum].some(hasJustStarted) || hasPersisted(`stale ${database.id} ${node}`, replay.lastsMs),
+  );
   if (staleServers.length === 0) return view;
   const added = view.nodes.flatMap(({ name, outside }): readonly Warning[] => {
     const ownServers = staleServers.filter(({ node }) => node === name);
