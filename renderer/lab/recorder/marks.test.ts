@@ -36,6 +36,11 @@ it('labels the cause if a node stopped responding shortly before', () => {
   expect(buildRecorderMarks([silent])).toMatchObject([{ label: 'node-1 not responding' }]);
 });
 
+it('labels an exit as a kill that the engine reports after it', () => {
+  const events = ['die', 'kill'].map((action) => buildRecorderEvent(1, 'node', action, 'node-1'));
+  expect(buildRecorderMarks(events).map(({ label }) => label)).toEqual(['node-1 killed']);
+});
+
 it('does not label a silence that is noticed late, unless the node was started meanwhile', () => {
   const after = (...actions: string[]) =>
     buildRecorderMarks(actions.map((action, index) => buildRecorderEvent(2 * index, 'node', action, 'node-1')));

@@ -157,6 +157,10 @@ class MarkCollector {
 
   addNodeMark({ actor_name: node, action }: LabEvent, mark: RecorderMark): void {
     if (action === 'fenced') return this.#relabelExit(node, mark);
+    // A busy engine can report a kill after the exit that it has caused.
+    const exitAt = this.#lastExitByNode.get(node)?.at ?? -Infinity;
+    const isLatestFault = this.#lastFaultByNode.get(node)?.at === exitAt;
+    if (action === 'kill' && isLatestFault && mark.at - exitAt < sameFaultMs) return this.#relabelExit(node, mark);
     if (action === 'answers') return this.#addRespondsAgainMark(node, mark);
     if (['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(action)) {
       this.#addFaultMark(node, mark, /* isOnlyUnresponsive */ action === 'silent');
