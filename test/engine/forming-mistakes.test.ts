@@ -55,8 +55,8 @@ test('microovn: a damaged, a wrong, a used and an expired token, a taken name, a
   expect(await expectMistake(lab, 'node-3', /expired/)).toMatchObject({ title: 'Create a token for node-3' });
   await lab.follow(untilNext('Join node-3'));
 
-  await quorateOk('link', lab.name, 'node-3', 'node-1', '--cut', '--port', '6443');
-  await quorateOk('link', lab.name, 'node-3', 'node-2', '--cut', '--port', '6443');
+  await quorateOk('link', lab.name, 'node-3', 'node-1', '--cut', '--port', '6686');
+  await quorateOk('link', lab.name, 'node-3', 'node-2', '--cut', '--port', '6686');
   await fails(lab, 'node-3', `timeout 5 ${(await lab.inspect()).forming?.next.command}`);
   expect((await lab.inspect()).forming).toMatchObject({ mistake: { node: 'node-3' }, next: { title: 'Join node-3' } });
   await quorateOk('heal', lab.name);
