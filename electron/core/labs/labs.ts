@@ -280,6 +280,11 @@ export class Labs {
     if (runId === null) void this.#inventory.refresh(lab);
   }
 
+  /** Tells the views that the engine has been asked to kill or stop a node, which it can report seconds later. */
+  expectExit(nodeId: string): void {
+    this.#exitTracker.expectExit(nodeId, this.#now());
+  }
+
   /** Adds an event to the lab's history, for runs and actions. */
   recordEvent(lab: string, event: Omit<LabEvent, 'timestamp'>): void {
     this.#recorder.add(lab, event);

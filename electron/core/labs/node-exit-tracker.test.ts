@@ -22,6 +22,8 @@ test.each([
   [['kill', 'die', 'stop'], 'stopped'],
   [['oom', 'die'], 'out of memory'],
   [['oom', 'kill', 'die'], 'out of memory'],
+  [['die', 'kill'], 'killed'],
+  [['die', 'stop', 'kill'], 'stopped'],
   [['die'], 'exit code 3'],
   [['kill', 'die', 'start', 'die'], 'exit code 3'],
   [['start'], null],

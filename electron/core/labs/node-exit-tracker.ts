@@ -8,30 +8,51 @@ import type { EngineEvent } from '../../engines/found-resources.ts';
  */
 const fatalOomWindowMs = 3000;
 
+/** A node that still runs this long after a signal has survived it. A stop ends with SIGKILL after 10 s. */
+const exitWindowMs = 15_000;
+
 /**
  * Tracks why each node exited, and when it was paused. This is derived from the order of the engine's events: `kill`
- * and `oom` come before `die`, and `stop` comes after it (a stop also sends a `kill`).
+ * and `oom` come before `die`, and `stop` comes after it (a stop also sends a `kill`). A busy engine can also send
+ * `kill` after `die`, and both only seconds after the node's servers have ended.
  */
 export class NodeExitTracker {
   readonly #killedIds = new Set<string>();
+  readonly #exitedIds = new Set<string>();
+  readonly #signalledAtById = new Map<string, Millis>();
   readonly #outOfMemoryAtById = new Map<string, Millis>();
   readonly #exitReasons = new Map<string, NodeExitReason>();
   readonly #pausedAtById = new Map<string, Millis>();
 
   /** Takes note of one event of the engine. */
   record({ action, id, exitCode, at }: EngineEvent): void {
+    const sinceStart = [this.#killedIds, this.#exitedIds, this.#signalledAtById, this.#outOfMemoryAtById];
     if (action === 'oom') this.#outOfMemoryAtById.set(id, at);
-    else if (action === 'kill') this.#killedIds.add(id);
-    else if (action === 'die')
+    else if (action === 'kill') {
+      this.#killedIds.add(id);
+      this.expectExit(id, at);
+      if (this.#exitedIds.delete(id)) this.#exitReasons.set(id, this.#findKillReason(id, at) ?? 'killed');
+    } else if (action === 'die') {
+      this.#exitedIds.add(id);
       this.#exitReasons.set(id, this.#findKillReason(id, at) ?? `exit code ${exitCode ?? 'unknown'}`);
-    else if (action === 'stop') this.#exitReasons.set(id, 'stopped');
-    else if (action === 'start')
-      for (const collection of [this.#killedIds, this.#outOfMemoryAtById]) collection.delete(id);
+    } else if (action === 'stop') {
+      this.#exitedIds.delete(id);
+      this.#exitReasons.set(id, 'stopped');
+    } else if (action === 'start') for (const collection of sinceStart) collection.delete(id);
     else if (action === 'pause') this.#pausedAtById.set(id, at);
     else if (action === 'unpause') this.#pausedAtById.delete(id);
     else if (action === 'destroy')
-      for (const collection of [this.#killedIds, this.#outOfMemoryAtById, this.#exitReasons, this.#pausedAtById])
-        collection.delete(id);
+      for (const collection of [...sinceStart, this.#exitReasons, this.#pausedAtById]) collection.delete(id);
+  }
+
+  /** Takes note that the engine has been asked to kill or stop a node. */
+  expectExit(id: string, at: Millis): void {
+    this.#signalledAtById.set(id, at);
+  }
+
+  /** Whether a node was signalled a moment ago, so that the engine may list it as running although it is ending. */
+  isExitExpected(id: string, now: Millis): boolean {
+    return now - (this.#signalledAtById.get(id) ?? -Infinity) <= exitWindowMs;
   }
 
   #findKillReason(id: string, exitedAt: Millis): NodeExitReason | null {

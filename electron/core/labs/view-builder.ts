@@ -19,6 +19,7 @@ import { StartAfterRestart } from './status/excuses/start-after-restart.ts';
 import { runPasses } from './status/passes.ts';
 import { shouldFormCluster } from '../recipes/by-hand.ts';
 import { LinkChange } from './status/excuses/link-change.ts';
+import { findEndingNodesExcuse } from './status/excuses/ending-nodes.ts';
 
 /** A view, and what it was made from. */
 export interface ViewSources {
@@ -197,8 +198,11 @@ export class LabViewBuilder {
     const isCertain = view.observed && settled && !hasSuspects && productObserver?.awaitsWarnings?.() !== true;
     const recovery =
       snapshotWatch?.isPauseCauseKnown === false ? null : this.#recovery.findExcuse(view, listing.nodes, isCertain);
-    return [recovery, this.#linkChange.findExcuse(view), this.#interruptions.findExcuse(view, listing, settled)].filter(
-      (excuse) => excuse !== null,
-    );
+    return [
+      recovery,
+      findEndingNodesExcuse(view, this.dependencies.exitTracker),
+      this.#linkChange.findExcuse(view),
+      this.#interruptions.findExcuse(view, listing, settled),
+    ].filter((excuse) => excuse !== null);
   }
 }

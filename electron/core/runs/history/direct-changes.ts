@@ -20,6 +20,7 @@ import { DirectEntry } from './direct-entry.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { diskFaultFiles } from '../../../engines/nodes/disk-files.ts';
 import { healDisks } from '../disks/heal-disks.ts';
+import type { Labs } from '../../labs/labs.ts';
 
 /** The checks that can refuse a change of link faults. Each refuses by throwing a LabError. */
 interface LinkChecks {
@@ -42,7 +43,10 @@ interface LinkChecks {
  */
 export class DirectChanges {
   constructor(
-    private readonly deps: { readonly engine: Engines } & Omit<LinkDeps, 'engine'>,
+    private readonly deps: { readonly engine: Engines; readonly labs: Pick<Labs, 'expectExit'> } & Omit<
+      LinkDeps,
+      'engine'
+    >,
     private readonly history: Pick<CommandHistory, 'store'>,
     private readonly checks?: LinkChecks,
   ) {}
@@ -173,6 +177,7 @@ export class DirectChanges {
         fillNodeCommandTemplates(traits.commandLines.nodeActionTemplates, action, name, endpoints),
         completion,
       );
+      if (action === 'kill' || action === 'stop') labs.expectExit(id);
       const powerChange = toPowerChange(action, name);
       if (powerChange !== undefined) entry.addPowerChange(powerChange, completion);
       return completion;

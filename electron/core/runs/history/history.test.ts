@@ -29,6 +29,7 @@ beforeEach(async () => {
   const labs = {
     requireResources: (lab: string) => toy.engine.list(lab),
     inspect: () => Promise.reject(new Error('Not observed.')),
+    expectExit: () => {},
   };
   const tag = () => Promise.resolve('quorate/net:1');
   actions = new DirectChanges({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history);
