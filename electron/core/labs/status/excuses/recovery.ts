@@ -58,31 +58,19 @@ export class Recovery {
     );
     const hasWaitedFor = ({ node }: Return, warning: Warning) =>
       this.#waiting.some((one) => isSameProblem(one, warning) && one.waitsFor?.includes(node) === true);
-    const getAgeMs = ({ since, timeoutFactor }: Return) => (view.at - since) / timeoutFactor;
     for (const [node, one] of this.#returns) if (view.at > one.until) this.#returns.delete(node);
     const returns = [...this.#returns.values()];
     if (returns.some(({ hasCaughtUp }) => !hasCaughtUp) && isCertain) {
       const isHealthy = computeVerdict(view, view.at).healthy;
       for (const one of returns) one.hasCaughtUp ||= isHealthy || worksInDegradedLab(view, one.node);
     }
-    const isLateFailure = (one: Return, warning: Warning) =>
-      isClientWarning(warning) &&
-      warning.isCauseUnknown === true &&
-      (getAgeMs(one) <= periodsMs.clientFailure ||
-        view.warnings.some((other) => other.node === warning.node && isLateOffline(one, other)));
-    // A round of heartbeats that began during the fault can end after it, and mark any member as offline.
-    const isLateOffline = (one: Return, { code, isCauseUnknown, quote }: Warning) =>
-      code === 'replica/offline' &&
-      (isCauseUnknown === true || (quote?.log?.at ?? Infinity) < one.since) &&
-      getAgeMs(one) <= periodsMs.reconnect;
     const canCause = (one: Return, warning: Warning) =>
-      one.hasCaughtUp
-        ? isLateFailure(one, warning) ||
-          isLateOffline(one, warning) ||
-          (one.from === 'links' && isLinkSymptom(warning) && getAgeMs(one) <= periodsMs.reconnect)
+      isLateResult(view, one, warning) ||
+      (one.hasCaughtUp
+        ? one.from === 'links' && isLinkSymptom(warning) && getAgeMs(view, one) <= periodsMs.reconnect
         : isSymptom(warning) ||
           hasWaitedFor(one, warning) ||
-          (getAgeMs(one) <= periodsMs.other && !isStandingWarning(warning));
+          (getAgeMs(view, one) <= periodsMs.other && !isStandingWarning(warning)));
     const active = returns.filter((one) => !one.hasCaughtUp || view.warnings.some((warning) => canCause(one, warning)));
     if (active.length === 0) {
       if (view.state === 'complete' || view.state === 'incomplete') this.#stateBefore = view.state;
@@ -98,7 +86,7 @@ export class Recovery {
         ...(isOnlyIncompleteBy(shown, nodes) ? withState(shown, this.#stateBefore) : shown),
         // A line that was logged during the fault shows no cause of its own.
         warnings: shown.warnings.map((warning) =>
-          hasServer && active.some((one) => isLateOffline(one, warning))
+          hasServer && active.some((one) => isLateResult(view, one, warning))
             ? { ...warning, isCauseUnknown: true }
             : warning,
         ),
@@ -110,10 +98,7 @@ export class Recovery {
             (isCausedByNodes ||
               hasWaitedFor(one, warning) ||
               (hasServer &&
-                (seeksLeader(warning) ||
-                  isDatabaseSymptom(warning) ||
-                  isLateFailure(one, warning) ||
-                  isLateOffline(one, warning)))) &&
+                (seeksLeader(warning) || isDatabaseSymptom(warning) || isLateResult(view, one, warning)))) &&
             canCause(one, warning),
         ),
       reword: (warning) => {
@@ -154,6 +139,23 @@ export class Recovery {
       else if (before?.fault != null) record(before.fault, before.at);
     }
   }
+}
+
+const getAgeMs = ({ at }: LabView, { since, timeoutFactor }: Return): number => (at - since) / timeoutFactor;
+
+/**
+ * Whether a warning can be the result of an attempt that began during a node's fault, and has only ended after it: a
+ * client's request, or a round of heartbeats, which can mark any member as offline. It has no cause of its own, can be
+ * about any server, and can appear after the lab was healthy.
+ */
+function isLateResult(view: LabView, one: Return, warning: Warning): boolean {
+  const { code, node, isCauseUnknown, quote } = warning;
+  if (isCauseUnknown !== true && (quote?.log?.at ?? Infinity) >= one.since) return false;
+  if (code === 'replica/offline') return getAgeMs(view, one) <= periodsMs.reconnect;
+  // An offline member refuses its clients for as long as it is marked so.
+  const followsLateResult = () =>
+    view.warnings.some((other) => other.node === node && !isClientWarning(other) && isLateResult(view, one, other));
+  return isClientWarning(warning) && (getAgeMs(view, one) <= periodsMs.clientFailure || followsLateResult());
 }
 
 /**
