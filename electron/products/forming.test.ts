@@ -54,6 +54,7 @@ function form(kind: string, view: LabView, progress: Partial<Progress> = {}) {
   const state = {
     statusCommand: 'status',
     nodesWithoutReplica: [],
+    strayEntry: null,
     startingNodes: [],
     progress: { ...empty, ...progress },
   };

@@ -105,6 +105,10 @@ test.for(['lxd', 'incus'])(
 
 const address = '$(hostname -i | cut -d" " -f1)';
 
+/** etcd refuses a member until all others have been connected for 5 s. */
+const addEtcdMember = (options: string) =>
+  `for _ in {1..20}; do etcdctl --endpoints node-1:2379 member add node-3 ${options} && break; sleep 1; done`;
+
 test.for([
   [
     'ovn-raft',
@@ -130,6 +134,25 @@ test.for([
     'etcd',
     'a start without member add',
     `printf 'initial-cluster: node-1=http://node-1:2380,node-3=http://%s:2380\\ninitial-cluster-state: existing\\n' "$address" >>/etc/etcd.yaml; systemctl enable --now etcd`,
+    /could not join/,
+  ],
+  [
+    'etcd',
+    'a member with a mistyped address',
+    addEtcdMember('--learner --peer-urls="http://${address%.*}.41:2380"'),
+    /wrong address.*\.41:2380/,
+  ],
+  [
+    'etcd',
+    'a member in another subnet',
+    addEtcdMember('--peer-urls=http://192.0.2.13:2380'),
+    /wrong address.*192\.0\.2\.13/,
+  ],
+  [
+    'etcd',
+    'a member with a wrong port',
+    `${addEtcdMember('--learner --peer-urls="http://$address:2381"')} | sed -n 's/^ETCD_INITIAL_CLUSTER=/initial-cluster: /p' >>/etc/etcd.yaml
+     echo 'initial-cluster-state: existing' >>/etc/etcd.yaml; systemctl enable --now etcd`,
     /could not join/,
   ],
   [

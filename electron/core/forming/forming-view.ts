@@ -7,6 +7,8 @@ import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts
 import { isStepDone, listNeededValues, type Progress } from './progress.ts';
 import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
+import type { StrayEntry } from './stray-entry.ts';
+import { formatMainCommand } from '../steps/command-line.ts';
 
 /** A paused plan, and how far the lab has come in it. */
 export interface FormingState {
@@ -16,6 +18,7 @@ export interface FormingState {
   readonly statusCommand: string;
   /** The nodes that will only use the databases of other nodes. */
   readonly nodesWithoutReplica: readonly string[];
+  readonly strayEntry: StrayEntry | null;
   /** The nodes whose last step was done a moment ago, so that their servers may still be starting. */
   readonly startingNodes: readonly string[];
 }
@@ -80,7 +83,7 @@ export function buildForming(state: FormingState, view: LabView): Forming | null
   const { plan, progress } = state;
   const openSteps = listOpenSteps(state, view);
   const mask = createMask(plan, progress.values);
-  const mistake = findMistake({ plan, progress, view, openSteps, waitingNodes: listWaitingNodes(state, view) });
+  const mistake = findMistake({ ...state, view, openSteps, waitingNodes: listWaitingNodes(state, view) });
   const toStep = (step: GuidedCommands): FormingStep => {
     const { id, title, node, subject } = step;
     return {
@@ -247,10 +250,21 @@ function chooseStep(
 
 /** Returns null if the plan's own steps lead out of the mistake. */
 function findWayOut(
-  { plan, progress }: FormingState,
+  { plan, progress, strayEntry }: FormingState,
   view: LabView,
   { kind, node: subject, isRetryUseless, warning }: FoundMistake,
 ): NextStep | null {
+  const [removal] = strayEntry?.removal ?? [];
+  if (kind === 'stray-entry' && strayEntry !== null && removal !== undefined)
+    return {
+      ...buildCommandStep('repair', `Remove the member ${strayEntry.server.id}`, {
+        node: removal.node,
+        subject,
+        explanation: 'Takes the entry with that address off the list of members.',
+        command: formatTypedText(strayEntry.removal, progress.values),
+      }),
+      shown: formatMainCommand(removal, progress.values),
+    };
   const isInvolved = (node: string) => node === subject || hasJoined(view, node);
   const blocking = kind === 'second-cluster' ? undefined : progress.firewallRules.find(({ node }) => isInvolved(node));
   if (blocking !== undefined)

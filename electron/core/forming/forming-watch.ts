@@ -17,6 +17,7 @@ import { isJoinedByHand } from './typed-commands.ts';
 import { askNodes } from './ask-nodes.ts';
 import { formatCommandLine } from '../steps/command-line.ts';
 import { hasElections } from '../../../shared/model/replication.ts';
+import { findStrayEntry } from './stray-entry.ts';
 
 /** A running lab, as far as its forming depends on it. */
 export interface WatchedLab {
@@ -82,7 +83,15 @@ export async function readFormingState(
   const nodesWithoutReplica = plan.nodes.filter((node) =>
     view.databases.every(({ id }) => rules[id]?.getsServer?.(node, 0) === false),
   );
-  return { plan, progress, statusCommand: getStatusCommand(recipe), nodesWithoutReplica, startingNodes: [] };
+  const strayEntry = findStrayEntry(recipe, lab);
+  return {
+    plan,
+    progress,
+    statusCommand: getStatusCommand(recipe),
+    nodesWithoutReplica,
+    strayEntry,
+    startingNodes: [],
+  };
 }
 
 /** Returns the product's command that shows the cluster. A program without arguments would wait for input. */
@@ -238,6 +247,7 @@ export class FormingWatch extends PolledSource {
       this.hasResultChanged(
         plan?.guide.map(({ id }) => id),
         Object.values(progress ?? {}).map(toJson),
+        this.#state?.strayEntry?.server.id,
         this.awaitsArrival,
         this.#hasRead,
         this.#refusal,

@@ -10,10 +10,11 @@ import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
 import { type Progress } from './progress.ts';
 import { formatShownCommand } from './typed-text.ts';
 import type { TypedCommand } from './typed-commands.ts';
+import type { StrayEntry } from './stray-entry.ts';
 
 /** A mistake, and what it takes to get out of it. Its texts are not masked. */
 export interface FoundMistake extends JoinMistake {
-  readonly kind: 'second-cluster' | 'failed-command' | 'stuck';
+  readonly kind: 'second-cluster' | 'stray-entry' | 'failed-command' | 'stuck';
   /** Whether another attempt of the failed command is unlikely to help. */
   readonly isRetryUseless?: boolean;
   /** The observer's warning about the mistake, if there is one. */
@@ -23,6 +24,7 @@ export interface FoundMistake extends JoinMistake {
 interface Facts {
   readonly plan: PausedPlan;
   readonly progress: Progress;
+  readonly strayEntry: StrayEntry | null;
   readonly view: LabView;
   /** The steps whose result does not exist. */
   readonly openSteps: readonly GuidedCommands[];
@@ -33,11 +35,12 @@ interface Facts {
 const interruptedExitCodes = [124, 130, 137, 143];
 
 /**
- * Finds the mistake that matters most: a second cluster, then the newest failed command, then a node that is stuck. A
- * member that is half way in comes before all of them, because it can keep the cluster from accepting any other.
+ * Finds the mistake that matters most: a second cluster, then a stray entry, the newest failed command, and a node that
+ * is stuck. A member that is half way in comes before all of them, because it can keep the cluster from accepting any
+ * other.
  */
 export function findMistake(facts: Facts): FoundMistake | null {
-  const found = [findSecondCluster, findFailedCommand, findStuckNode, findLoggedRefusal].flatMap(
+  const found = [findSecondCluster, describeStrayEntry, findFailedCommand, findStuckNode, findLoggedRefusal].flatMap(
     (find) => find(facts) ?? [],
   );
   return found.find(({ node }) => isHalfMember(facts.view, node)) ?? found[0] ?? null;
@@ -55,6 +58,18 @@ function findSecondCluster({ plan, view }: Facts): FoundMistake | null {
     node,
     title: `${node} started a second cluster`,
     meaning: `${node} is in a different cluster from ${plan.founder}. Only one node creates a cluster, and the others join it. Two clusters cannot be merged.`,
+  };
+}
+
+function describeStrayEntry({ strayEntry, openSteps }: Facts): FoundMistake | null {
+  const node = openSteps[0]?.subject;
+  if (strayEntry === null || node === undefined) return null;
+  const { database, server } = strayEntry;
+  return {
+    kind: 'stray-entry',
+    node,
+    title: 'A member was added with a wrong address',
+    meaning: `${database} lists the member ${server.id} at ${server.address}, but no node of this lab has that address.`,
   };
 }
 

@@ -15,7 +15,7 @@ import { buildFolderActions } from './plans/actions.ts';
 import { FolderReplicaComparer } from './plans/replica-comparer.ts';
 import { planFolderAddMember, planFolderDeploy } from './plans/deploy.ts';
 import { checkMinimumClusterSize } from './plans/refusals.ts';
-import { planFolderRemoveMember } from './plans/remove.ts';
+import { planFolderRemoveMember, planFolderEntryRemoval } from './plans/remove.ts';
 import { toPrivileges } from './privileges.ts';
 import { folderLabNetwork, scriptCommand } from './run-script.ts';
 import type { DiskPart } from '../recipes/disk.ts';
@@ -76,6 +76,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       ? {
           planAddMember: (lab) => planFolderAddMember(file, lab),
           planRemoveMember: (lab) => planFolderRemoveMember(file, lab),
+          planEntryRemoval: (lab, host) => planFolderEntryRemoval(file, lab, host),
         }
       : {}),
     actions: [

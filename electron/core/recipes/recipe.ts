@@ -122,6 +122,11 @@ export interface Recipe {
    */
   buildFounderProbe?(node: string): NodeCommand;
   /**
+   * For a product whose members are added by their address: returns the commands with which one member takes the server
+   * at this host off the list.
+   */
+  planEntryRemoval?(lab: LabContext, host: string): readonly NodeCommand[];
+  /**
    * For databases whose replicas are promoted manually: returns the ids of the databases in which a node accepts writes
    * as soon as it starts, whatever the other nodes do.
    * @param readFile reads a file of that node, or returns null if the file does not exist

@@ -68,7 +68,7 @@ export const runWords = {
     state: {
       done: {
         deploy: 'Deployed',
-        finish: 'Deployed',
+        finish: 'Finished',
         'add-node': 'Added',
         'remove-node': 'Removed',
         action: 'Done',

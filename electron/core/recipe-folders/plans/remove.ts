@@ -8,7 +8,7 @@ import { commandsStep } from '../../recipes/commands.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { LabContext } from '../../recipes/lab.ts';
-import type { Step, StepOf } from '../../steps/step.ts';
+import type { Step, StepOf, NodeCommand } from '../../steps/step.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { getFolderNodeAddress, mentionsVariable } from '../run-script.ts';
 import { FileStepPlanner, leaderCaptureNames } from './file-steps.ts';
@@ -19,6 +19,7 @@ import { markMemberCommand, unmarkMemberCommand } from './nodes.ts';
 import { listAwaitedMembers, clusterFormTimeoutMs, describeUnformedDatabase } from './waits.ts';
 import { needsForcedRemoval } from '../../recipes/removal.ts';
 import { shouldFormCluster } from '../../recipes/by-hand.ts';
+import { findMainLine } from './guide.ts';
 
 /**
  * Plans the removal of a node from a lab of a recipe folder: the guard, the recipe's `leave` steps (by which the node
@@ -244,4 +245,20 @@ class LeavePlanner {
     }
     return null;
   }
+}
+
+/** Returns the steps of `leave` that a peer runs for an address, as commands for an address that no node has. */
+export function planFolderEntryRemoval(file: RecipeFile, lab: LabContext, host: string): readonly NodeCommand[] {
+  const members = getStepMembers(file, lab.view);
+  const { leader } = members;
+  if (leader === null) return [];
+  const steps = file.leave.filter(({ on, run }) => on === 'peer' && mentionsVariable(run, 'address'));
+  return new FileStepPlanner(file, lab)
+    .plan({ idPrefix: 'leave', steps, nodes: [leader], members: { ...members, usableNodes: [leader] } })
+    .flatMap(({ chains }) => chains.flat())
+    .map((command, index) => ({
+      ...command,
+      environment: { ...command.environment, node: host, address: host },
+      formatMainLine: () => findMainLine(steps[index]?.run ?? '', file.programs),
+    }));
 }

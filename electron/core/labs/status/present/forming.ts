@@ -31,7 +31,12 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const isUnfinished = (warning: Warning) =>
     isAboutWaitingNode(warning, isNotWorkingYet ? [...waitingNodes, ...members] : waitingNodes) ||
     (isNotWorkingYet && warning.node === undefined && warning.code !== 'database/split' && isEffectWarning(warning));
-  const left = plainView.warnings.filter((warning) => !isUnfinished(warning));
+  // Its address only looks like that of a node whose container is gone.
+  const isAboutStrayEntry = ({ code, node }: Warning) =>
+    state.strayEntry !== null &&
+    forming.mistake !== undefined &&
+    (code === 'member/unknown' || node === state.strayEntry.server.node);
+  const left = plainView.warnings.filter((warning) => !isUnfinished(warning) && !isAboutStrayEntry(warning));
   // A member's files and logs are only compared with their state before the cluster, until it is complete.
   const isSuspect = ({ node }: NodeEvidence) =>
     !members.includes(node) ||
@@ -73,7 +78,6 @@ function adviseWayOut(
   { next: { kind, title, node, command } }: Forming,
 ): Pick<Warning, 'fix' | 'remedies'> {
   if (kind === 'repair') return advise(lab, title, { do: 'type', node, command });
-  if (kind === 'reset')
-    return advise(lab, 'Save what you need from it, then replace it', { do: 'replace-member', node, force: true });
+  if (kind === 'reset') return { fix: `Save what you need from it, then reset it: \`${command}\`` };
   return advise(lab, 'Go on with the next step, or run all that remain', { do: 'finish', form: true });
 }
