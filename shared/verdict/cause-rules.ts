@@ -184,7 +184,9 @@ const otherLostServers = lostServers(({ leads }, { code }) => code !== 'database
 const cutLinks: CauseRule = (warning, lab) => {
   const replicas = listReplicas(warning, lab);
   const isCut = replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-  return isOutageWarning(warning) && isCut ? ({ code }) => code === 'link/cut' : null;
+  // A failover manager moves the clients' address to the side that has the quorum, and no node has it meanwhile.
+  const isAddressMoving = warning.code === 'address/nowhere' && warning.remedies === undefined;
+  return (isOutageWarning(warning) || isAddressMoving) && isCut ? ({ code }) => code === 'link/cut' : null;
 };
 
 /** A failover manager promotes nothing while it waits for a fencing, or if its own forecast says that it is stuck. */

@@ -45,6 +45,10 @@ test('a server that its manager has stopped in a partition is not started', () =
   const cut = warning('link/cut', undefined, advise('a', '', { do: 'heal' }));
   const underRunningManager = warning('status/stopped', 'node-1', { database: 'nb' });
   expect(judge(buildVerdictInput([managed, votes]), cut, underRunningManager).causes).toEqual([null, 'link/cut']);
+  expect(judge(buildVerdictInput([managed, votes]), cut, warning('address/nowhere')).causes).toEqual([
+    null,
+    'link/cut',
+  ]);
   const stopped = warning('replica/stopped', 'node-1', { database: 'nb', ...offering('start-services', 'node-1') });
   expect(judge(buildVerdictInput([managed, votes]), stopped, cut)).toEqual({
     causes: ['link/cut', null],
