@@ -73,6 +73,13 @@ describe.for([...recipes.keys()])('%s, formed by hand', (kind) => {
   });
 });
 
+it('waits with a token of LXD while every member is Offline', () => {
+  const view = buildView({ 'node-1': {} });
+  const member = { name: 'node-1', node: 'node-1', address: '', role: 'database', facts: [], ...observed };
+  const nextWith = (status: string) => form('lxd', { ...view, members: [{ ...member, status }] })?.next.title;
+  expect([nextWith('Online'), nextWith('Offline')]).toEqual(['Create a token for node-2', 'Wait for node-1']);
+});
+
 const secret = 'c'.repeat(64);
 const token = Buffer.from(JSON.stringify({ secret, fingerprint: 'f'.repeat(64) })).toString('base64');
 const withToken: Partial<Progress> = {

@@ -107,7 +107,7 @@ const address = '$(hostname -i | cut -d" " -f1)';
 
 /** etcd refuses a member until all others have been connected for 5 s. */
 const addEtcdMember = (options: string) =>
-  `for _ in {1..20}; do etcdctl --endpoints node-1:2379 member add node-3 ${options} && break; sleep 1; done`;
+  `for _ in $(seq 20); do etcdctl --endpoints node-1:2379 member add node-3 ${options} && break; sleep 1; done`;
 
 test.for([
   [

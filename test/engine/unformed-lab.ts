@@ -28,8 +28,10 @@ export async function deployByHand(purpose: string, recipe: string, ...args: rea
         ? quorate(...command.split(' ').slice(1), '--yes')
         : quorate('exec', lab.name, node, '--', 'bash', '-c', command));
       // What a failed join has left in its node can show only in the next attempt, after which the reset is offered.
-      const isLastAttempt = exitCode !== 0 && mayReset && (await inspect()).forming?.next.kind === 'reset';
-      if (kind !== 'wait' && !isLastAttempt) expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
+      const after = exitCode !== 0 && mayReset ? (await inspect()).forming : undefined;
+      // The daemon goes on with an interrupted join, and can refuse a command meanwhile. That must be explained.
+      const isAnswered = after?.next.kind === 'reset' || after?.mistake?.meaning !== undefined;
+      if (kind !== 'wait' && !isAnswered) expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
       titles.push(title);
     }
   };

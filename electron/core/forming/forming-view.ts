@@ -217,6 +217,14 @@ function chooseNext(
       command: formatRemedyCommand(view.name, { do: verb, nodes: [down.name] }),
     });
   }
+  const obstacle = step.findObstacle?.(view) ?? null;
+  if (obstacle !== null)
+    return buildCommandStep('wait', `Wait for ${node}`, {
+      node,
+      subject,
+      explanation: `The step "${title}" would fail now: ${obstacle}. This command shows the cluster.`,
+      command: state.statusCommand,
+    });
   const isRepeated = progress.passedProbes.has(id);
   return {
     kind: 'step',

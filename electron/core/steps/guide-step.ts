@@ -35,6 +35,8 @@ export interface GuideStepOf<Command> {
    * @param printedTexts the output of the commands that the user has typed
    */
   readonly readToken?: (probeOutput: string, printedTexts: readonly string[]) => IssuedToken | null;
+  /** Returns why the step would fail at the moment, as a clause, or null. The user is then told to wait. */
+  readonly findObstacle?: (view: LabView) => string | null;
   /** Removes what an earlier attempt has left, if that would make the next one fail. */
   readonly cleanUp?: readonly Command[];
 }

@@ -235,6 +235,11 @@ export function lxdJoinSteps(
     explanation: `${peer.node} prints a token with the cluster's addresses and fingerprint. It works once, for the name ${node}.`,
     probe: lxdClientCommand(dialect, peer.node, 'cluster', 'list-tokens', '--format', 'csv'),
     readToken: (csv: string) => readLxdToken(csv, node),
+    // Heartbeats stall after a start, and while a join hangs.
+    findObstacle: ({ members }: LabView) =>
+      members.length > 0 && members.every(({ status }) => status !== 'Online')
+        ? `${dialect.title} calls every member Offline until the next heartbeats`
+        : null,
   };
   const joinGuide = {
     ...joinOf(node, 'join'),
