@@ -20,6 +20,7 @@ function listCodes({
   isDeploy = false,
   isSetUpElsewhere = false,
   formerMembers = [] as string[],
+  hasFormed = false,
 }) {
   const nodes = ['node-1', 'node-2'].map(
     (node) => ({ node, id: node, state, labels: {}, attachedNetworks: [], since: 0 }) as unknown as FoundNode,
@@ -49,7 +50,9 @@ function listCodes({
   });
   const context = {
     resources: { listing },
-    observers: isSetUpElsewhere ? { openRunWatch: { warning: { code: 'change/running' } } } : null,
+    observers: isSetUpElsewhere
+      ? { openRunWatch: { warning: { code: 'change/running' } } }
+      : { formingWatch: { hasFormed } },
     observations,
     isDeploy,
     currentAndFormerMembers: new Set(formerMembers),
@@ -68,6 +71,11 @@ describe('a lab in which node-2 is not a member', () => {
       expect(listCodes(options)).toEqual([]);
     },
   );
+
+  it('reports clients that have never worked once the user has formed it', () => {
+    const lab = { formsCluster: false, warnings: [{ code: 'client/refused', message: '', unfinished: true }] as const };
+    expect([listCodes(lab), listCodes({ ...lab, hasFormed: true })]).toEqual([[], ['client/refused']]);
+  });
 
   it('has no warning of a lost quorum during its deploy, unless a node is broken', () => {
     const run = { runId: 'run-1', warnings: [{ code: 'database/no-quorum', message: '' }] as const };

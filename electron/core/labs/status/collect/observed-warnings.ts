@@ -4,6 +4,7 @@ import { hasFaultDuringDeploy } from '../../../../../shared/verdict/half-formed.
 import { listNonMemberWarnings } from '../../member-nodes.ts';
 import type { PassContext } from '../pass.ts';
 import { shouldFormCluster } from '../../../recipes/by-hand.ts';
+import { isClientWarning } from '../../../../../shared/verdict/warning-kinds.ts';
 
 type Context = Pick<PassContext, 'resources' | 'observers' | 'observations' | 'isDeploy' | 'currentAndFormerMembers'>;
 
@@ -30,6 +31,10 @@ export function isIntended({ code, node = '', unfinished }: Warning, view: LabVi
   // A former member has been removed on purpose.
   if (code === 'node/not-a-member') return isFormedByHand || currentAndFormerMembers.has(node);
   // While the user is still joining nodes by hand, the number of voters is not final.
-  if (code === 'database/even-voters') return isFormedByHand && view.nodes.some(({ outside }) => outside === true);
+  const isForming = isFormedByHand && observers?.formingWatch?.hasFormed !== true;
+  if (code === 'database/even-voters')
+    return isForming || (isFormedByHand && view.nodes.some(({ outside }) => outside === true));
+  // A formed cluster may lack what only Quorate's own steps add, such as a demo, but its clients must work.
+  if (isClientWarning({ code })) return isAboutSetUp && isForming;
   return isAboutSetUp && isFormedByHand;
 }
