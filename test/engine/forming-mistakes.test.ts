@@ -78,13 +78,16 @@ test.for(['lxd', 'incus'])(
     await lab.follow(untilNext('Join node-2'));
     const token = (await lab.read('node-1', `${client} cluster list-tokens -f csv`)).split(',')[1] ?? '';
     await lab.follow(isMember('node-2'));
-    await fails(lab, 'node-3', join(token, 'node-3'));
+    await lab.sh('node-3', `${join(token, 'node-3')} 2>&1 | cat`);
     await expectMistake(lab, 'node-3', /token for node-3 was already used/);
-    await fails(lab, 'node-3', join(await lab.read('node-1', `${client} cluster add -q node-2 | tail -1`), 'node-2'));
-    expect(await expectMistake(lab, 'node-3', /taken by a member.*already has a member/)).toMatchObject({
-      kind: 'reset',
-    });
-    await lab.follow(({ next }) => next.kind !== 'reset', { mayReset: true });
+    // Incus issues no token for a name that is taken.
+    if (recipe === 'lxd') {
+      await fails(lab, 'node-3', join(await lab.read('node-1', 'lxc cluster add -q node-2 | tail -1'), 'node-2'));
+      expect(await expectMistake(lab, 'node-3', /taken by a member.*already has a member/)).toMatchObject({
+        kind: 'reset',
+      });
+      await lab.follow(({ next }) => next.kind !== 'reset', { mayReset: true });
+    }
 
     await lab.read('node-3', 'iptables -A INPUT -p tcp --dport 8443 ! -i lo -j REJECT --reject-with tcp-reset');
     await fails(lab, 'node-3', join(await lab.read('node-1', `${client} cluster add -q node-3 | tail -1`)));

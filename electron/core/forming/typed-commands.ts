@@ -45,8 +45,10 @@ export function isJoinedByHand({ labels }: Pick<FoundNode, 'labels'>): boolean {
 export async function recordTypedCommand(
   engine: Pick<NodeAccess, 'exec'> & { list(lab: string): Promise<{ readonly nodes: readonly FoundNode[] }> },
   lab: string,
-  { node, text, exitCode, output, at }: TypedCommand,
+  { node, text, exitCode: lastExitCode, output, at }: TypedCommand,
 ): Promise<void> {
+  // A pipe or a later command in the same line hides the exit code.
+  const exitCode = lastExitCode === 0 && /^(?:\S+: )?error: /im.test(output) ? 1 : lastExitCode;
   if (exitCode === 0 && output.search(tokenPattern) === -1) return;
   const record = { text: text.slice(0, maxChars), exitCode, output: output.slice(-maxChars), at };
   const script = `umask 077; { tail -n ${maxRecords - 1} "$0" 2>/dev/null; cat; } >"$0.$$" && mv "$0.$$" "$0"`;
