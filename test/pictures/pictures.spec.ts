@@ -70,7 +70,7 @@ test('forming', async ({ page }) => {
   await sweep(name);
 });
 
-test('network, drill, walkthrough', async ({ page }) => {
+test('network, drill', async ({ page }) => {
   const name = await app.deploy({ recipe: 'ovn-raft', name: 'manual-2', settings: { example: true } });
   const lab = await open(page, name);
   await lab.ready();
@@ -93,10 +93,12 @@ test('network, drill, walkthrough', async ({ page }) => {
   await expect(drill).toContainText(/Lost\s*none/);
   await expect(lab.verdict).toHaveText('Cannot lose another node');
   await save('drill', await capture(page));
-  await drill.getByRole('button', { name: `Start ${leader}` }).click();
-  await lab.ready();
-  await button(page, 'Close the drill').click();
+  await sweep(name);
+});
 
+test('walkthrough', async ({ page }) => {
+  const name = await app.deploy({ recipe: 'microovn', name: 'manual-1' });
+  await (await open(page, name)).ready();
   await page.keyboard.press('Control+Shift+P');
   await page.keyboard.type(`Your first lab ${name}`);
   await page.keyboard.press('Enter');

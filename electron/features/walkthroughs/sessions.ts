@@ -10,6 +10,7 @@ import {
 import type { WalkthroughsDeps } from './deps.ts';
 import { enforceConfirmedRights } from './session/host-rights.ts';
 import { WalkthroughSession } from './session/session.ts';
+import { formerWalkthroughLabs } from './storage/course.ts';
 import type { WalkthroughProgress } from './storage/progress-store.ts';
 import { migrateProgress } from './storage/shipped-progress.ts';
 import { findOlderImageError } from './older-images.ts';
@@ -153,7 +154,7 @@ export class WalkthroughSessions {
     const isSuitable =
       request !== null &&
       file.walkthrough !== null &&
-      isLabSuitable(file.walkthrough, request) &&
+      canContinueInLab(walkthroughName, file.walkthrough, request) &&
       (await findOlderImageError(this.deps.engine, lab, walkthroughName, file)) === null;
     // A concurrent call may have resumed the session in the meantime.
     const resumedMeanwhile = this.#sessionsByLab.get(lab);
@@ -174,6 +175,8 @@ export class WalkthroughSessions {
   }
 }
 
-/** Whether a lab with this request is suitable as one of the labs that the walkthrough uses. */
-export const isLabSuitable = (walkthrough: Walkthrough, request: LabRequest): boolean =>
-  listWalkthroughLabs(walkthrough).some((requirements) => explainUnsuitableLab(requirements, request) === null);
+/** Whether a lab with this request is one of the labs that the walkthrough uses, or used in an earlier release. */
+export const canContinueInLab = (name: string, walkthrough: Walkthrough, request: LabRequest): boolean =>
+  [...listWalkthroughLabs(walkthrough), ...(formerWalkthroughLabs[name] ?? [])].some(
+    (requirements) => explainUnsuitableLab(requirements, request) === null,
+  );

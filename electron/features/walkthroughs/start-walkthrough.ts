@@ -10,7 +10,7 @@ import type { WalkthroughsDeps } from './deps.ts';
 import { listHostRightsMarks, refuseHostRights } from './session/host-rights.ts';
 import type { WalkthroughSession } from './session/session.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
-import { isLabSuitable, type WalkthroughSessions } from './sessions.ts';
+import { canContinueInLab, type WalkthroughSessions } from './sessions.ts';
 import { listStepChecks } from './tasks.ts';
 import { findOlderImageError } from './older-images.ts';
 
@@ -42,7 +42,12 @@ export async function startWalkthrough(
   const storedProgress = (await deps.progress.readAll())[name] ?? null;
   const candidateLab = requestedLab ?? storedProgress?.lab ?? null;
   const candidateRequest = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
-  const unsuitableReason = explainUnusableLab(walkthrough, candidateRequest, candidateLab === storedProgress?.lab);
+  const unsuitableReason = explainUnusableLab(
+    name,
+    walkthrough,
+    candidateRequest,
+    candidateLab === storedProgress?.lab,
+  );
   const canUseCandidate = unsuitableReason === null;
   if (requestedLab !== undefined && !canUseCandidate)
     throw new LabError('input/invalid', `${requestedLab} cannot be used for this walkthrough: ${unsuitableReason}.`, {
@@ -99,12 +104,13 @@ function requireRunnableWalkthrough(
  * (`needs`).
  */
 function explainUnusableLab(
+  name: string,
   walkthrough: Walkthrough,
   request: LabRequest | null,
   isLabOfStoredProgress: boolean,
 ): string | null {
   if (request === null) return 'it does not exist';
-  if (isLabOfStoredProgress && isLabSuitable(walkthrough, request)) return null;
+  if (isLabOfStoredProgress && canContinueInLab(name, walkthrough, request)) return null;
   return explainUnsuitableLab(walkthrough.needs, request);
 }
 

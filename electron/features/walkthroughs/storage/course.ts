@@ -1,3 +1,5 @@
+import type { LabNeeds } from '../../../../shared/walkthrough/walkthrough.ts';
+
 /**
  * The shipped walkthroughs as a course: its parts, each with its walkthroughs in the order in which they build on each
  * other.
@@ -30,6 +32,14 @@ export const walkthroughsForOlderImages: readonly string[] = [
   'etcd-traps',
   'sentinel-lost-writes',
 ];
+
+/**
+ * The labs that earlier releases deployed for a walkthrough that now deploys another recipe, by the name of the
+ * walkthrough. A user who left it halfway continues in such a lab, so its commands must work in both recipes.
+ */
+export const formerWalkthroughLabs: Readonly<Record<string, readonly LabNeeds[]>> = {
+  'first-lab': [{ recipe: 'ovn-raft', nodes: 3, settings: { demo: true } }],
+};
 
 /** Maps the step IDs in stored progress from earlier releases to the current ones, by the name of the walkthrough. */
 export const renamedStepIds: Readonly<Record<string, Readonly<Record<string, string>>>> = {

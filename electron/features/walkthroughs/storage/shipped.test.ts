@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import { explainUnsuitableLab, type Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
 import { createRecipeStore } from '../../../backend/all-recipes.ts';
 import { parseCheckCondition } from '../checks/conditions.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
+import { canContinueInLab } from '../sessions.ts';
 import { migrateProgress } from './shipped-progress.ts';
 import { findNextInCourse, resolveWalkthroughPath, listShippedWalkthroughs, readWalkthroughText } from './shipped.ts';
-import { listStepChecks } from '../tasks.ts';
+import { listCommandBlocks, listStepChecks } from '../tasks.ts';
 import { walkthroughCourse } from './course.ts';
 
 const names = await listShippedWalkthroughs();
@@ -21,7 +23,18 @@ async function shipped(name: string): Promise<Walkthrough> {
   return walkthrough ?? expect.fail(`${name} cannot be read.`);
 }
 
+/** Returns the request of a lab of three nodes with the recipe's default settings. */
+function buildDefaultRequest(recipe: string): LabRequest {
+  const { parameters } = recipes.get(recipe)?.info ?? expect.fail(`There is no recipe ${recipe}.`);
+  const settings = Object.fromEntries(parameters.map((parameter) => [parameter.key, parameter.default]));
+  return { recipe, name: 'demo', nodes: 3, memoryMiB: 256, settings };
+}
+
 describe('the walkthroughs of Quorate', () => {
+  it("begin with one that fits the README's first lab", async () => {
+    expect(explainUnsuitableLab((await shipped('first-lab')).needs, buildDefaultRequest('microovn'))).toBeNull();
+  });
+
   it('are all part of the course, which begins with the first lab', () => {
     expect(walkthroughCourse.flatMap((part) => part.names)).toEqual(names);
     expect(names[0]).toBe('first-lab');
@@ -64,6 +77,14 @@ describe('progress that a release has stored', () => {
     const releasedSteps = JSON.stringify(steps.slice(0, done.length));
     const neededNodes = Object.keys(find).filter((variable) => releasedSteps.includes(`$${variable}`));
     expect(Object.keys(now.found ?? {})).toEqual(expect.arrayContaining(neededNodes));
+  });
+
+  it('continues the first walkthrough in its former recipe, which has no program of MicroOVN', async () => {
+    const walkthrough = await shipped('first-lab');
+    expect(canContinueInLab('first-lab', walkthrough, buildDefaultRequest('ovn-raft'))).toBe(true);
+    expect(canContinueInLab('first-lab', walkthrough, buildDefaultRequest('postgres'))).toBe(false);
+    const commands = walkthrough.steps.flatMap(({ blocks }) => listCommandBlocks(blocks));
+    expect(JSON.stringify(commands)).not.toContain('microovn');
   });
 
   it('loses only the answers to questions that were replaced, and never changes nodes that were found', () => {
