@@ -62,7 +62,7 @@ export class Shell {
     return this.client.state === 'open' && this.stores.engine?.state === 'ready';
   }
 
-  /** Opens a page of the manual, e.g. `docs/zones.md`, at a heading. */
+  /** Opens a page of the manual, e.g. `docs/faults.md`, at a heading. */
   openManual(page: string, anchor: string): void {
     this.manualPage = page;
     this.manualAnchor = anchor;

@@ -17,7 +17,7 @@ export type Writability = { readonly canWrite: true } | ({ readonly canWrite: fa
 /**
  * Decides whether clients can write to every database if `lostNodes` fail at once, and no administrator intervenes. A
  * pause for an election or an automatic promotion does not count. The headline, the margins and all forecasts derive
- * from this (docs/headline.md).
+ * from this (docs/contributing/diagnosis.md).
  */
 export const canWrite = (lab: VerdictInput, lostNodes: readonly string[]): Writability =>
   evaluateRequirements(listWriteRequirements(lab), lostNodes);

@@ -5,7 +5,7 @@ import { getTally } from './quorum.ts';
 import { listObstacles, unsatisfiable, type WriteRequirement } from './write-requirements.ts';
 
 // One failed source is not the state of a lab. Where the servers' own reports do not settle whether writes work, the
-// client's test write does (docs/headline.md).
+// client's test write does (docs/contributing/diagnosis.md).
 
 /** Whether a server may well be working, although its status cannot be read. */
 export const isSilent = ({ kind, answers, cut, foreign }: Replica): boolean =>

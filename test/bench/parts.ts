@@ -39,7 +39,7 @@ export interface Parts {
   readonly run: (chosen: ReadonlySet<string>) => Promise<Result[]>;
 }
 
-/** All parts of the benchmark, in the order in which they run. docs/tested-and-measured.md has their results. */
+/** All parts of the benchmark, in the order in which they run. docs/reference/benchmarks.md has their results. */
 export const allParts: readonly Parts[] = [
   { names: ['cli'], run: benchCli },
   { names: ['list'], run: benchList },

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { buildManualPage, listManualElements } from '../../renderer/shell/manual/build-page.ts';
-import { resolveManualLink, type ManualPiece } from '../../renderer/shell/manual/tree.ts';
+import { isMovedPage, resolveManualLink, type ManualPiece } from '../../renderer/shell/manual/tree.ts';
 
 /** What the Markdown files and the comments point to must exist. */
 const root = join(import.meta.dirname, '..', '..');
@@ -55,9 +55,10 @@ test('every link and picture leads to a file, and to a heading in it', () => {
 
 test('the README or CONTRIBUTING lists every page of docs/, and every picture is on a page', () => {
   const indexFor = (path: string) => (path.startsWith('docs/contributing/') ? 'CONTRIBUTING.md' : 'README.md');
+  const isMoved = (path: string) => path.endsWith('.md') && isMovedPage(buildManualPage(read(path)));
   const isLinked = (path: string) =>
     links.some((link) => link.path === path && (link.from === indexFor(path) || path.endsWith('.png')));
-  expect(paths.filter((path) => /^docs\/.*[^/]$/.test(path) && !isLinked(path))).toEqual([]);
+  expect(paths.filter((path) => /^docs\/.*[^/]$/.test(path) && !isLinked(path) && !isMoved(path))).toEqual([]);
 });
 
 test('every source path in a Markdown file exists', () => {

@@ -11,7 +11,7 @@ import { hasRecording, readRecording } from './recording.ts';
 import { replayView } from './replay.ts';
 import { getRecipeSubject } from './subjects.ts';
 
-// Holds every recorded view to the rules of "Causes and consequences" in docs/headline.md.
+// Holds every recorded view to the rules of "Causes and consequences" in docs/contributing/diagnosis.md.
 
 type Rule = (view: LabView, recipe: RecipeInfo) => readonly string[];
 

@@ -50,7 +50,7 @@
   {#if latencies !== ''}<p class="text c-warn" title={latencies}>{latencies}</p>{/if}
   {#if advice !== undefined}<p class="advice text" title={advice}>{advice}</p>
     <p class="how">
-      <button onclick={() => shell.openManual('docs/zones.md', 'survive-the-loss-of-a-zone')}>
+      <button onclick={() => shell.openManual('docs/faults.md', 'survive-the-loss-of-a-zone')}>
         {words.zones.showHow}
       </button>
     </p>{/if}

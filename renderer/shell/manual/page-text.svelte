@@ -2,6 +2,7 @@
   import { openLink } from '../../lib/open-link.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Unbroken from '../../parts/unbroken.svelte';
+  import { findManualLinkTarget } from './find-link-target.ts';
   import { findManualPage, findManualPictureUrl, type ManualPage } from './pages.ts';
   import { resolveManualLink, type ManualPiece } from './tree.ts';
 
@@ -24,7 +25,7 @@
   function canFollow(url: string): boolean {
     const target = resolveManualLink(url, page.path);
     const isWebLink = target === null;
-    return isWebLink || findManualPage(target.path) !== undefined;
+    return isWebLink || findManualLinkTarget(target, findManualPage) !== null;
   }
 
   function follow(event: MouseEvent, url: string): void {
@@ -32,7 +33,10 @@
     const target = resolveManualLink(url, page.path);
     const isWebLink = target === null;
     if (isWebLink) void openLink(shell, url);
-    else onNavigate(target.path, target.anchor);
+    else {
+      const { path, anchor } = findManualLinkTarget(target, findManualPage) ?? target;
+      onNavigate(path, anchor);
+    }
   }
 </script>
 

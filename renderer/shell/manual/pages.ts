@@ -1,4 +1,4 @@
-import { resolveManualLink, type BuiltManualPage } from './tree.ts';
+import { isMovedPage, resolveManualLink, type BuiltManualPage } from './tree.ts';
 
 /** A page of the built-in manual. `path` is relative to the root of the project, e.g. `docs/trials.md`. */
 export interface ManualPage extends BuiltManualPage {
@@ -12,13 +12,15 @@ const pagesByImportPath = import.meta.glob<BuiltManualPage>(
   [
     '../../../README.md',
     '../../../docs/*.md',
-    '../../../docs/reference/*.md',
+    '../../../docs/{contributing,reference}/*.md',
     '../../../resources/{images,recipes}/*/README.md',
   ],
   { eager: true, query: '?manual', import: 'default' },
 );
 const pagesByPath = new Map(
-  Object.entries(pagesByImportPath).map(([file, page]) => [file.slice(projectRoot.length), page]),
+  Object.entries(pagesByImportPath)
+    .filter(([, page]) => !isMovedPage(page))
+    .map(([file, page]) => [file.slice(projectRoot.length), page]),
 );
 
 const pictureUrlsByImportPath = import.meta.glob<string>('../../../docs/pictures/*.png', {
@@ -44,11 +46,14 @@ export function findManualPage(path: string): ManualPage | undefined {
 
 const findPages = (paths: readonly string[]) => paths.flatMap((path) => findManualPage(path) ?? []);
 
+/** All pages, including those that the navigation does not list. */
+export const allManualPages = findPages([...pagesByPath.keys()]);
+
 const readmeContentsGroups = pagesByPath.get('README.md')?.contentsGroups ?? [];
 
 /**
  * The manual's navigation: the groups of the README's table of contents, with their pages. The first group also has the
- * README. The pages of node images and recipe folders are only reached through links.
+ * README. The other pages, such as those of node images, are reached through links and the search.
  */
 export const manualGroups = readmeContentsGroups.map(({ title, urls }, index) => ({
   title,

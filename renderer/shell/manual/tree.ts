@@ -48,6 +48,9 @@ export interface BuiltManualPage {
   readonly contentJson: string;
 }
 
+/** Whether a file only points readers of the repository to the successor of a former page. It has no heading. */
+export const isMovedPage = ({ sections }: Pick<BuiltManualPage, 'sections'>): boolean => sections.length === 0;
+
 /**
  * Resolves a link to the file and heading that it leads to. Returns null for a link to the web.
  * @param pagePath the path of the page with the link, relative to the root of the project

@@ -149,7 +149,7 @@ export interface ChallengeSpec {
 
 /**
  * An everyday fault, which `quorate recipe test` stages in order to judge what Quorate says and advises
- * (docs/headline.md).
+ * (docs/contributing/diagnosis.md).
  */
 export interface Trouble {
   /** The name of its test case is `troubles/NAME`. */

@@ -17,7 +17,7 @@ import { describeClientFailure } from '../../scripted/client-works.ts';
 
 /**
  * Returns a recipe-test case for each trouble. A case stages the trouble, judges what the lab shows by the six laws
- * (docs/headline.md), follows the suggested repair, and checks that no write is lost.
+ * (docs/contributing/diagnosis.md), follows the suggested repair, and checks that no write is lost.
  */
 export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestCase[] =>
   troubles.map((trouble) => ({
