@@ -105,12 +105,27 @@ test('the manual searches its whole text, and opens the section', async ({ page 
   const field = manual.getByRole('searchbox', { name: 'Search the manual' });
   await field.fill('xyzzy');
   await expect(manual.getByText('No section has all these words.')).toBeVisible();
-  await field.fill('Russian GREEK');
+  await field.fill('KEYBOARD cmd');
   await manual.getByRole('button', { name: /^Palette and keys/ }).click();
   await expect(manual.getByRole('heading', { name: 'Palette and keys' })).toBeInViewport();
   await field.fill('never run');
   await field.press('Enter');
   await expect(manual.getByRole('heading', { name: 'Never run' })).toBeInViewport();
+});
+
+test('the search of the manual works with the keyboard alone', async ({ page }) => {
+  await page.keyboard.press('F1');
+  const manual = page.getByRole('dialog', { name: 'Manual' });
+  await expect(manual.getByRole('article')).toBeFocused();
+  await page.keyboard.type('/timers');
+  await expect(manual.getByRole('searchbox')).toHaveValue('timers');
+  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowUp']) await page.keyboard.press(key);
+  await expect(manual.getByRole('button', { name: /^Timers A lab and a real machine/ })).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(manual.getByRole('heading', { name: 'Timers' })).toBeInViewport();
+  await page.keyboard.type('/docs/labs.md#break-a-disk');
+  await page.keyboard.press('Enter');
+  await expect(manual.getByRole('heading', { name: 'Break a disk' })).toBeInViewport();
 });
 
 test('the manual opens with one click, shows its pictures and follows its links, without any other request', async ({
@@ -120,14 +135,12 @@ test('the manual opens with one click, shows its pictures and follows its links,
   page.on('request', (request) => requests.push(request.url()));
   await page.getByRole('button', { name: 'Manual' }).click();
   const manual = page.getByRole('dialog', { name: 'Manual' });
-  await expect(manual.getByRole('heading', { name: 'Command history' })).toBeAttached();
+  await expect(manual.getByRole('heading', { name: 'Walkthroughs' })).toBeAttached();
   await manual.getByRole('button', { name: 'Quorate', exact: true }).click();
   await expect(manual.getByRole('img', { name: /^A MicroOVN lab/ })).toHaveJSProperty('naturalWidth', 1440);
   await manual.getByRole('button', { name: 'Engines' }).click();
   await manual.locator('a[title="tested-and-measured.md#never-run"]').click();
-  await expect(manual.getByRole('group', { name: 'Concepts' }).locator('[aria-current]')).toHaveText(
-    'Tested and measured',
-  );
+  await expect(manual.getByRole('group', { name: 'Concepts' }).locator('[aria-current]')).toHaveText('What is tested');
   await expect(manual.getByRole('heading', { name: 'Never run' })).toBeInViewport();
   await expect(page).toHaveURL(/#\/lab\/this-lab$/);
   expect(

@@ -1,6 +1,6 @@
 import { formerLinksByHeading } from './former-headings.ts';
 import { formerPages } from './former-pages.ts';
-import { resolveManualLink, type BuiltManualPage } from './tree.ts';
+import { resolveManualLink } from './tree.ts';
 
 /** A heading of the manual, or the top of a page if `anchor` is `''`. `path` is relative to the project's root. */
 export interface ManualTarget {
@@ -22,7 +22,7 @@ const successorsByFormerLink = new Map(
  */
 export function findManualLinkTarget(
   { path, anchor }: ManualTarget,
-  findPage: (path: string) => Pick<BuiltManualPage, 'sections'> | undefined,
+  findPage: (path: string) => { readonly sections: readonly { readonly anchor: string }[] } | undefined,
 ): ManualTarget | null {
   const hasHeading = (pagePath: string) => findPage(pagePath)?.sections.some((one) => one.anchor === anchor) === true;
   const exists = findPage(path) !== undefined;

@@ -3,8 +3,9 @@
   import { words } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
   import PageText from './page-text.svelte';
-  import { manualGroups, manualPages, findManualPage } from './pages.ts';
+  import { allManualPages, manualGroups, findManualPage } from './pages.ts';
   import { listSearchableSections, searchManual } from './search.ts';
 
   /** The dialog with the built-in manual: a search field and the list of pages, beside the text of the current page. */
@@ -18,11 +19,12 @@
   }
   let { pagePath = $bindable(), anchor = $bindable(), onShowShortcuts, onShowAbout, onClose }: Props = $props();
 
+  let fieldElement = $state<HTMLInputElement | null>(null);
   let navElement = $state<HTMLElement | null>(null);
   let articleElement = $state<HTMLElement | null>(null);
   const currentPage = $derived(findManualPage(pagePath));
   let query = $state('');
-  const sections = $derived(listSearchableSections(manualPages));
+  const sections = $derived(listSearchableSections(allManualPages));
   const results = $derived(query.trim() === '' ? null : searchManual(sections, query));
 
   async function navigateTo(path: string, headingAnchor = ''): Promise<void> {
@@ -34,6 +36,21 @@
     articleElement?.focus();
   }
 
+  /** `/` goes to the search field. The arrow keys move between that field and the entries below it. */
+  function moveFocus(event: KeyboardEvent): void {
+    if (fieldElement === null || event.metaKey || (event.ctrlKey && !event.altKey)) return;
+    const stops = [fieldElement, ...(navElement?.querySelectorAll('button') ?? [])];
+    const position = stops.findIndex((stop) => stop === event.target);
+    if (event.key === '/' && position !== 0) {
+      event.preventDefault();
+      fieldElement.focus();
+      fieldElement.select();
+    } else if (position >= 0 && (event.key === 'ArrowDown' || event.key === 'ArrowUp')) {
+      event.preventDefault();
+      stops[position + (event.key === 'ArrowDown' ? 1 : -1)]?.focus();
+    }
+  }
+
   $effect(() => {
     if (anchor === '' || articleElement === null) return;
     void navigateTo(pagePath, anchor);
@@ -42,8 +59,13 @@
 </script>
 
 <Dialog open title={words.manual.title} width={1120} {onClose} focus={() => articleElement}>
-  <div class="manual">
+  <!-- The keys come from the focusable elements inside. -->
+  <!-- svelte-ignore a11y_no_static_element_interactions -->
+  <div class="manual" onkeydown={moveFocus}>
     <input
+      bind:this={fieldElement}
+      aria-keyshortcuts="/"
+      oninput={() => navElement?.scrollTo({ top: 0 })}
       type="search"
       bind:value={query}
       aria-label={words.manual.search}
@@ -54,9 +76,15 @@
     />
     <nav bind:this={navElement} aria-label={words.manual.pageListLabel}>
       {#if results !== null}
-        {#each results as { path, anchor: headingAnchor, heading, pageTitle }, index (index)}
+        {#each results as { path, anchor: headingAnchor, heading, pageTitle, excerpt }, index (index)}
           <button onclick={() => void navigateTo(path, headingAnchor)}>
-            {heading} <span class="dim t12">{pageTitle}</span>
+            <span class="heading"><Unbroken text={heading} /></span>
+            {#if pageTitle !== heading}<span class="t12">{pageTitle}</span>{/if}
+            <span class="excerpt dim t12">
+              <Unbroken text={excerpt.before} /><b><Unbroken text={excerpt.match} /></b><Unbroken
+                text={excerpt.after}
+              />
+            </span>
           </button>
         {:else}<p class="caption" role="status">{words.manual.noResults}</p>{/each}
       {:else}
@@ -88,7 +116,7 @@
 <style>
   .manual {
     display: grid;
-    grid-template: auto minmax(0, 1fr) / 208px minmax(0, 1fr);
+    grid-template: auto minmax(0, 1fr) / 240px minmax(0, 1fr);
     gap: 8px 16px;
     height: calc(100vh - 176px);
   }
@@ -106,6 +134,19 @@
   }
   span {
     display: block;
+  }
+  .heading,
+  b {
+    color: var(--ink);
+    font-weight: var(--strong);
+  }
+  .excerpt {
+    display: -webkit-box;
+    overflow: hidden;
+    margin-bottom: 4px;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
   }
   article {
     grid-area: 1 / 2 / 3;
