@@ -11,8 +11,8 @@ import { describeExpectedHeadline, isHeadlineAsExpected } from '../writing/expec
 import type { RoleAssignment } from '../../scripted/role-assignment.ts';
 import { hasExpectedWarning, describeExpectedWarning, describeWrongQuote } from '../../scripted/judge-warnings.ts';
 
-// The checks of a trouble against the six laws (docs/contributing/diagnosis.md). They need no lab, so they judge a recording exactly
-// as they judge a live trouble. A trouble names its nodes by role, e.g. `leader`.
+// The checks of a trouble against the six laws (docs/contributing/diagnosis.md). They need no lab, so they judge a
+// recording exactly as they judge a live trouble. A trouble names its nodes by role, e.g. `leader`.
 
 /** Writes count as stopped if none was acknowledged for this long. */
 export const outageMs = 6000;
