@@ -20,6 +20,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
   'what users bring: files of other programs, and words that they search for': [
     'electron/lib/files/foreign-files.ts',
     'renderer/shell/synonyms.ts',
+    'renderer/shell/manual/former-headings.ts',
     'renderer/shell/manual/former-pages.ts',
   ],
 };

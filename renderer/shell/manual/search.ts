@@ -49,7 +49,7 @@ export function listSearchableSections(
 /**
  * Finds the sections in which every word of the query begins a word. Those with more of the words in their heading come
  * first, then the guide before the other pages, and then those that use the words more often. A query such as
- * `docs/zones.md#add-a-node` finds the section that this link leads to.
+ * `docs/labs.md#snapshots` finds the section that this link leads to.
  */
 export function searchManual(sections: readonly SearchableSection[], query: string): readonly ManualSearchResult[] {
   const linkedSection = findLinkedSection(sections, query.trim());
