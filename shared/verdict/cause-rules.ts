@@ -184,9 +184,16 @@ const otherLostServers = lostServers(({ leads }, { code }) => code !== 'database
 const cutLinks: CauseRule = (warning, lab) => {
   const replicas = listReplicas(warning, lab);
   const isCut = replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-  // A failover manager moves the clients' address to the side that has the quorum, and no node has it meanwhile.
-  const isAddressMoving = warning.code === 'address/nowhere' && warning.remedies === undefined;
-  return (isOutageWarning(warning) || isAddressMoving) && isCut ? ({ code }) => code === 'link/cut' : null;
+  return isOutageWarning(warning) && isCut ? ({ code }) => code === 'link/cut' : null;
+};
+
+/** A failover manager moves the clients' address after it has promoted a server, and no node has it meanwhile. */
+const movingAddress: CauseRule = (warning, lab) => {
+  if (warning.code !== 'address/nowhere' || warning.remedies !== undefined) return null;
+  const replicas = listReplicas(warning, lab);
+  const isCut = replicas.some(({ cutFrom }) => cutFrom !== undefined);
+  return (cause) =>
+    (isCut && cause.code === 'link/cut') || replicas.some(({ node }) => lab.absences.get(node) === cause);
 };
 
 /** A failover manager promotes nothing while it waits for a fencing, or if its own forecast says that it is stuck. */
@@ -273,6 +280,7 @@ export const causeRules: readonly CauseRule[] = [
   lostPrimary,
   otherLostServers,
   cutLinks,
+  movingAddress,
   stuckManager,
   clusterFault,
   wrongMembers,

@@ -29,6 +29,7 @@ const healthy = buildVerdictInput([activeBackup(['active', 'backup', 'backup'])]
 test('a standby that is down does not explain why another does not replicate', () => {
   const lab = buildVerdictInput([activeBackup(['active', 'silent', 'backup'])], ['node-2']);
   const away = warning('node/away', 'node-2', { message: 'node-2 is not running.' });
+  expect(judge(lab, away, warning('address/nowhere')).causes).toEqual([null, 'node/away']);
   const notInSync = (node: string) =>
     warning('replica/not-in-sync', node, { database: 'nb', ...offering('repoint', node) });
   expect(judge(lab, away, notInSync('node-2'), notInSync('node-3'))).toEqual({
