@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import { expect, test, useApp } from './app.ts';
 import { stepsOf, showAllCommands } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
 
 const app = useApp();
 
@@ -39,6 +40,11 @@ test('one click starts a lab whose card forms the cluster, through a wrong token
     await next.getByRole('button', { name: 'Run', exact: true }).click();
   };
   await expect(lab.verdict).toHaveText('No cluster yet', slowly);
+  const alarms = new Set<string>();
+  const stopWatching = app.client.subscribe('lab', { lab: page.url().split('/').at(-1) ?? '' }, (view) => {
+    const { mark, text, detail } = computeVerdict(view, view.at);
+    if (mark === 'danger') alarms.add(JSON.stringify([text, detail, view.forming?.nodes, view.warnings]));
+  });
   await look(page, 'empty', 'Run');
   await run('Bootstrap node-1');
   await run('Create a token for node-2');
@@ -71,6 +77,8 @@ test('one click starts a lab whose card forms the cluster, through a wrong token
   await expect(lab.verdict).toHaveText('Can lose any 1 node', slowly);
   await expect(stepsOf(page)).toContainText('microovn cluster join');
   await expect(card).toBeHidden();
+  stopWatching();
+  expect([...alarms]).toEqual([]);
 });
 
 test("a deploy of etcd reads like etcd's guide, and stays until it is closed", async ({ page }) => {
