@@ -141,7 +141,7 @@ it.for(['microovn status', 'microovn cluster list', 'ls join'])('takes no failur
   expect(form('microovn', buildView({ 'node-1': {} }), { typedCommands })?.mistake).toBeUndefined();
 });
 
-it('opens a firewall first, and resets a node whose command has failed twice', () => {
+it('opens a firewall first, and resets a node whose daemon may still be joining', () => {
   const typed = failure('node-2', 'lxd init --preseed', '', 124);
   const view = buildView({ 'node-1': {} });
   const firewallRules = [{ node: 'node-1', rule: '-A INPUT -p tcp --dport 8443 -j DROP' }];
@@ -149,7 +149,7 @@ it('opens a firewall first, and resets a node whose command has failed twice', (
     mistake: { meaning: expect.stringContaining('interrupted') },
     next: { kind: 'repair', node: 'node-1', command: 'iptables -D INPUT -p tcp --dport 8443 -j DROP' },
   });
-  expect(form('lxd', view, { typedCommands: [typed, typed] })?.next).toMatchObject({ kind: 'reset', node: 'node-2' });
+  expect(form('lxd', view, { typedCommands: [typed] })?.next).toMatchObject({ kind: 'reset', node: 'node-2' });
 });
 
 it.for([

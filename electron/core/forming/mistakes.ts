@@ -93,6 +93,8 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
   const hasPassed = known?.needsDaemon === true && daemonWarning === undefined;
   const explanation = hasPassed ? undefined : known?.message;
   const meaning = isInterrupted ? 'The command was interrupted before it had ended.' : explanation;
+  // A daemon goes on with a join after its client has ended, and a second one would wait for that for ever.
+  const hangsOnRetry = isInterrupted && step.node === step.subject && step.cleanUp !== undefined;
   // The texts of two attempts differ if each has a token of its own.
   const sameFailures = failures.filter((one) => one.step === step && findCause(one.typed) === cause);
   return {
@@ -104,7 +106,7 @@ function findFailedCommand({ plan, progress, view, openSteps }: Facts): FoundMis
     ...(cause !== '' && { quote: { node: typed.node, text: cause } }),
     at: typed.at,
     ...(known?.needsDaemon === true && daemonWarning !== undefined && { warning: daemonWarning }),
-    isRetryUseless: known === undefined ? sameFailures.length > 1 : known.needsReset === true,
+    isRetryUseless: hangsOnRetry || (known === undefined ? sameFailures.length > 1 : known.needsReset === true),
   };
 }
 
