@@ -10,6 +10,7 @@ import type { Millis } from './observed.ts';
 import type { LabRequest } from './request.ts';
 import type { RecoveryCause, UnconfirmedWarning, Warning } from './warning.ts';
 import type { Forming } from './forming.ts';
+import type { WorkloadsView } from './workloads.ts';
 
 /**
  * How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a
@@ -78,6 +79,8 @@ export interface LabView {
   readonly logical: LogicalView;
   /** The product's objects, e.g. instances or resources. Null if the product has none. */
   readonly entities: EntitiesView | null;
+  /** The instances that run on the nodes, with their traffic. Missing if the recipe does not observe any. */
+  readonly workloads?: WorkloadsView;
   /**
    * The current settings of the whole cluster, in the product's words, e.g. `cluster.max_voters`. Missing if the
    * product has none, or they are unknown.

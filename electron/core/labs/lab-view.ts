@@ -75,6 +75,7 @@ export function buildLabView(input: LabViewInput): LabView {
       sb: notObserved,
     },
     entities: observations?.entities ?? null,
+    ...(observations?.workloads && { workloads: observations.workloads }),
     ...(observations?.config === undefined ? {} : { config: observations.config }),
     warnings: [],
     at: now,

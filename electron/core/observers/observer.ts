@@ -11,6 +11,7 @@ import type { KnownLinks } from '../../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { DiskFaults } from '../../../shared/model/disk.ts';
+import type { WorkloadsView } from '../../../shared/model/workloads.ts';
 
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */
 export interface Observations {
@@ -24,6 +25,8 @@ export interface Observations {
   readonly network?: LogicalNetwork | undefined;
   /** What the cluster stores or runs. Absent or null while that is unknown, and if it is not observed. */
   readonly entities?: EntitiesView | null;
+  /** Absent if the recipe observes no instances, and while they are unknown. */
+  readonly workloads?: WorkloadsView;
   /** By node: its services as the product lists them. */
   readonly services: ReadonlyMap<string, readonly string[]>;
   /** By node: whether it responds. */

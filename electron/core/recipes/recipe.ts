@@ -22,6 +22,7 @@ import type { DiskSpec } from './disk.ts';
 import type { ProductTimer } from './timers.ts';
 import type { ProductVersions } from './versions.ts';
 import type { RoleRules } from '../../../shared/verdict/resized-lab.ts';
+import type { NodeCapability } from '../../engines/specs.ts';
 
 /**
  * Everything that Quorate knows about one kind of lab: how to deploy, change, observe and test it. `define-recipe.ts`
@@ -52,6 +53,11 @@ export interface Recipe {
     /** How to tell that the next version has used a node's data: `file` then contains `text`. */
     readonly usageMarker?: { readonly file: string; readonly text: string };
   };
+  /**
+   * For a built-in recipe whose every lab weakens the isolation from the host: the need that the user must allow before
+   * a deploy in containers.
+   */
+  readonly needToAllow?: NodeCapability;
   /** Refuses settings that cannot form a lab together, before anything is created. @throws LabError 'input/*' */
   check?(request: LabRequest): void;
   /**
