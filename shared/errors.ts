@@ -1,3 +1,5 @@
+import type { RecipeNeed } from './model/recipe-need.ts';
+
 /**
  * The codes of all errors, in the form `area/problem`. The app decides by the code what to do, shows the message and
  * offers the fix. The command line maps codes to exit codes: `input/*` is 2, `engine/unreachable` and `engine/denied`
@@ -7,7 +9,7 @@ export type ErrorCode =
   | 'input/invalid' // a value is not valid; `field` names it
   | 'input/unknown' // there is no such recipe, lab, node, option or call
   | 'input/taken' // the name is in use
-  | 'input/unapproved' // the user has not approved this recipe, or one of its needs; `recipeVersion` names it
+  | 'input/unapproved' // the user has not approved this recipe, or a need; `recipeVersion` or `needToAllow` names it
   | 'engine/unreachable' // no container engine responds
   | 'engine/denied' // this user has no permission to use the engine
   | 'engine/refused' // the engine responded with an error
@@ -75,6 +77,8 @@ export interface WireError {
   readonly others?: readonly WireError[];
   /** With `input/unapproved`: the hash of the recipe version that the user has to review and approve. */
   readonly recipeVersion?: string;
+  /** With `input/unapproved`: the need of a built-in recipe that the user has to allow. */
+  readonly needToAllow?: RecipeNeed;
 }
 
 export interface LabErrorOptions {
@@ -87,6 +91,7 @@ export interface LabErrorOptions {
   readonly detail?: string;
   readonly others?: readonly WireError[];
   readonly recipeVersion?: string;
+  readonly needToAllow?: RecipeNeed;
 }
 
 /** The error class of Quorate. Any other error is a bug, and is sent to clients as `internal`. */
@@ -100,6 +105,7 @@ export class LabError extends Error {
   readonly detail: string | undefined;
   readonly others: readonly WireError[] | undefined;
   readonly recipeVersion: string | undefined;
+  readonly needToAllow: RecipeNeed | undefined;
 
   constructor(
     readonly code: ErrorCode,
@@ -115,6 +121,7 @@ export class LabError extends Error {
     this.detail = options.detail;
     this.others = options.others;
     this.recipeVersion = options.recipeVersion;
+    this.needToAllow = options.needToAllow;
   }
 }
 
@@ -138,6 +145,7 @@ export function toWireError(thrown: unknown): WireError {
       ...(thrown.detail === undefined ? {} : { detail: thrown.detail }),
       ...(thrown.others === undefined ? {} : { others: thrown.others }),
       ...(thrown.recipeVersion === undefined ? {} : { recipeVersion: thrown.recipeVersion }),
+      ...(thrown.needToAllow === undefined ? {} : { needToAllow: thrown.needToAllow }),
     };
   }
   if (thrown instanceof Error && thrown.name === 'AbortError') return { code: 'cancelled', message: 'Cancelled.' };

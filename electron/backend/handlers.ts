@@ -37,6 +37,7 @@ import type { RpcHandlers } from '../lib/rpc/handlers.ts';
 import type { DataTransfers } from '../core/runs/data/transfers.ts';
 import type { CommandHistory } from '../core/runs/history/history.ts';
 import type { DirectChanges } from '../core/runs/history/direct-changes.ts';
+import type { NeedConsents } from '../core/runs/need-consents.ts';
 import type { Runs } from '../core/runs/runs.ts';
 import type { DamagedFiles } from '../lib/state/damaged-files.ts';
 import type { Terminals } from '../features/terminals/terminals.ts';
@@ -59,6 +60,7 @@ export interface HandlerDependencies {
   readonly targets: Pick<EngineTargets, 'list' | 'forgetRemoved' | 'inUse'>;
   readonly images: Images;
   readonly recipes: RecipeStore;
+  readonly needConsents: NeedConsents;
   readonly labs: Labs;
   readonly runs: Runs;
   readonly transfers: DataTransfers;
@@ -126,14 +128,16 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'recipe.list': () => recipeCards.list(),
       'recipe.look': async (source) => recipes.review(source),
       'recipe.approve': (approval) => recipes.approve(approval),
+      'recipe.allow': (need) => deps.needConsents.setAllowed(need, true),
+      'recipe.disallow': (need) => deps.needConsents.setAllowed(need, false),
       'recipe.remove': ({ name }) => recipes.remove(name),
       'recipe.keepTest': ({ hash, result }) => recipes.storeTestResult(hash, result),
       'lab.recipe': ({ lab }) => recipeCards.getLabRecipe(lab),
       ...createImageCalls(images, targets),
       // Validates a deploy with the engine. If that fails, it also validates without one, to report all invalid values.
-      'lab.check': (input) =>
+      'lab.check': ({ beforeConsent, ...input }) =>
         validateWithFallback(
-          () => runs.validateDeploy(input),
+          () => runs.validateDeploy(input, beforeConsent),
           () => requireValidRequest(input),
         ),
       'lab.deploy': async (input) => {

@@ -7,6 +7,7 @@ import { getRecipeListing } from '../products/index.ts';
 import type { RecipeStore } from '../core/recipe-folders/recipe-store.ts';
 import { getLabRecipe } from '../core/recipes/catalogue.ts';
 import type { Recipe } from '../core/recipes/recipe.ts';
+import type { NeedConsents } from '../core/runs/need-consents.ts';
 
 /** How often the recipe folder of a watched lab is polled for changes. */
 const folderPollIntervalMs = 5000;
@@ -19,6 +20,7 @@ export class RecipeCards {
   constructor(
     private readonly deps: {
       readonly recipes: RecipeStore;
+      readonly needConsents: Pick<NeedConsents, 'isAllowed' | 'onChange'>;
       readonly images: Pick<Images, 'state'>;
       readonly labs: Pick<Labs, 'requireResources' | 'watchList'>;
     },
@@ -52,9 +54,9 @@ export class RecipeCards {
   /** Passes the result of {@link list} to `onValue` now and after each change. @returns a function that unsubscribes */
   watchList(onValue: (cards: readonly RecipeCard[]) => void, onFailure: (error: WireError) => void): () => void {
     const cards = new LatestValue(() => this.list(), onValue, onFailure);
-    const unsubscribe = this.deps.recipes.onChange(cards.refresh);
+    const unsubscribers = [this.deps.recipes.onChange(cards.refresh), this.deps.needConsents.onChange(cards.refresh)];
     return () => {
-      unsubscribe();
+      for (const unsubscribe of unsubscribers) unsubscribe();
       cards.close();
     };
   }
@@ -94,7 +96,10 @@ export class RecipeCards {
   async #buildCardWithVersion(recipe: Recipe): Promise<RecipeCard> {
     const version = this.deps.recipes.describeVersion(recipe);
     const card = await buildRecipeCard(recipe, this.deps.images.state(recipe.image));
-    return version === undefined ? card : { ...card, version };
+    if (version !== undefined) return { ...card, version };
+    const need = recipe.needToAllow;
+    if (need === undefined) return card;
+    return { ...card, consent: { need, isGiven: await this.deps.needConsents.isAllowed({ recipe: card.kind, need }) } };
   }
 }
 

@@ -32,8 +32,10 @@ import { CommandHistory } from '../core/runs/history/history.ts';
 import { recordRunInHistory } from '../core/runs/history/run-entries.ts';
 import { lockLab } from '../core/runs/lab-lock.ts';
 import type { LiveRun } from '../core/runs/live-run.ts';
+import { NeedConsents } from '../core/runs/need-consents.ts';
 import { Runs } from '../core/runs/runs.ts';
 import { DamagedFiles } from '../lib/state/damaged-files.ts';
+import { StateFile } from '../lib/state/state-file.ts';
 import { getStateFolder } from '../lib/user-folders.ts';
 import { buildCommandEvent } from '../features/terminals/command-event.ts';
 import { Downloads } from '../features/downloads/downloads.ts';
@@ -74,7 +76,8 @@ export interface WorkbenchOptions {
   readonly resourcesFolder?: string;
   /**
    * Whether this is the backend of the app. It may build node images in the background, and rolls back its work in
-   * progress when it closes. A command does not need that, because it waits for its own work.
+   * progress when it closes. A command does not need that, because it waits for its own work. Only the app
+   * remembers which needs of built-in recipes the user has allowed.
    */
   readonly isApp?: boolean;
   /** Whether to store the incidents of the labs that are being watched. */
@@ -152,6 +155,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The records of changes that have started and not finished, e.g. because their process was killed.
   const openChanges = new OpenChanges(getStateFolder(thisHost()));
   const nodeWork = new NodeWorkStore(getStateFolder(thisHost()));
+  const needConsents = new NeedConsents(
+    options.isApp === true ? new StateFile(join(getStateFolder(thisHost()), 'allowed-needs.json')) : null,
+  );
   // The services below refer to each other in cycles, so some callbacks use a service that is declared later.
   const labs = new Labs({
     engine,
@@ -184,6 +190,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs,
     images,
     recipes,
+    needConsents,
     closeTerminals: (lab: string, node?: string) => terminals.closeAll(lab, node),
     holdTerminals: (lab: string) => terminals.keepOpenDuringReplacement(lab),
     openChanges,
@@ -310,6 +317,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     targets,
     images,
     recipes,
+    needConsents,
     labs,
     runs,
     transfers: new DataTransfers(runs, getStateFolder(thisHost())),

@@ -17,6 +17,8 @@ export interface RecipeCard extends RecipeInfo {
   readonly addsData?: boolean;
   /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
   readonly version?: RecipeVersion;
+  /** Present if the user must allow a need of this built-in recipe before a deploy in containers. */
+  readonly consent?: { readonly need: string; readonly isGiven: boolean };
 }
 
 /** The recipe of a lab. */

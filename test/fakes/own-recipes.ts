@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
-import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
+import { createWorkbench, type Workbench, type WorkbenchOptions } from '../../electron/backend/workbench.ts';
 import type { RecipeApproval, RecipeReview } from '../../shared/model/recipe-folder.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
@@ -50,7 +50,7 @@ export class UserRecipeFixture {
   readonly client = createDirectClient(() => this.#workbench.handlers);
   #workbench: Workbench;
 
-  constructor() {
+  constructor(private options: WorkbenchOptions = {}) {
     vi.stubEnv('XDG_STATE_HOME', this.state);
     this.engine.imageTags.add('quorate/base:trixie');
     this.engine.onAttach = fakeStatusShell(
@@ -65,7 +65,8 @@ export class UserRecipeFixture {
   }
 
   /** Simulates a restart of Quorate. The new backend knows only what the engine and the state folder contain. */
-  async restart(): Promise<void> {
+  async restart(options = this.options): Promise<void> {
+    this.options = options;
     await this.#workbench.close();
     this.#workbench = this.#open();
   }
@@ -120,6 +121,6 @@ export class UserRecipeFixture {
 
   #open(): Workbench {
     const detect = async () => ({ health: await this.engine.health(), engine: this.engine, close: async () => {} });
-    return createWorkbench({ engineWatch: new EngineWatch(detect) });
+    return createWorkbench({ ...this.options, engineWatch: new EngineWatch(detect) });
   }
 }

@@ -52,7 +52,7 @@ export const repeatableOption = (flags: string, description: string) =>
 export const allowOption = () =>
   repeatableOption(
     '--allow <need>',
-    'grant a privilege that reaches beyond the containers: a need of your own recipe, or open-network to a file',
+    'grant a privilege that reaches beyond the containers: a need of the recipe, such as containers, or open-network to a file',
   );
 
 /** Adds the options that approve a recipe folder (`ApprovalOptions`) to a command. */

@@ -3,10 +3,11 @@ import { LabError } from '../../../shared/errors.ts';
 import type { RecipeReview, RecipeSource } from '../../../shared/model/recipe-folder.ts';
 import { combineValidationErrors, createValidationError } from '../../lib/files/validation-errors.ts';
 import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
+import { allowRecipeNeed } from './allow-need.ts';
 import { isExistingDirectory, isPathArgument } from './recipe-path.ts';
 import { formatRecipeReview } from './review-lines.ts';
 
-/** The options with which a recipe folder is approved. */
+/** The options with which a recipe folder is approved, or the need of a built-in recipe is allowed. */
 export interface ApprovalOptions {
   /** Approves without a prompt. */
   readonly yes?: true;
@@ -99,14 +100,20 @@ async function promptForApproval(cli: CliContext, review: RecipeReview, options:
   await requireConsent(cli, options, `Approve ${review.name}${trustText}?`, 'Nothing of it has run.');
 }
 
-/** Makes a backend call. If it fails because a recipe is not approved, asks for the approval and retries the call. */
+/**
+ * Makes a backend call. If it fails because a recipe folder is not approved, or the need of a built-in recipe is not
+ * allowed, asks for that and retries the call.
+ */
 export async function withApproval<T>(cli: CliContext, options: ApprovalOptions, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {
-    // Only an error about a missing approval names a recipe version.
-    if (!(error instanceof LabError) || error.recipeVersion === undefined) throw error;
-    await approveRecipeReview(cli, await fetchReview(cli, { hash: error.recipeVersion }), options);
+    if (!(error instanceof LabError)) throw error;
+    // Only an error about a missing approval names a need or a recipe version.
+    const { needToAllow, recipeVersion: hash } = error;
+    if (needToAllow !== undefined) await allowRecipeNeed(cli, needToAllow, error, options);
+    else if (hash !== undefined) await approveRecipeReview(cli, await fetchReview(cli, { hash }), options);
+    else throw error;
     return call();
   }
 }

@@ -16,7 +16,7 @@ import {
 import { toStoredTestResult, type CaseResult } from '../../features/trials/recipe-test/report.ts';
 import { runRecipeTest } from '../../features/trials/recipe-test/run-recipe-test.ts';
 import { requireEngine, printNote, printResult, formatTable, type CliContext } from '../cli.ts';
-import { approveRecipeReview, reviewRecipeFolder, type ApprovalOptions } from './approve.ts';
+import { approveRecipeReview, reviewRecipeFolder, withApproval, type ApprovalOptions } from './approve.ts';
 import { formatTestCaseResult, formatRecipeTestReport } from './test-lines.ts';
 import { toRecipeUnderTest, type RecipeUnderTest } from '../../features/trials/scripted/recipe-under-test.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
@@ -63,7 +63,9 @@ export async function testRecipe(
   const version = isRecipeFolder ? { recipeVersion: hash } : {};
   const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm ? { vm } : {}) };
   // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
-  await cli.client.call('lab.check', request);
+  const checkRequest = () => cli.client.call('lab.check', request);
+  // A recipe folder has been approved above.
+  await (isRecipeFolder ? checkRequest() : withApproval(cli, options, checkRequest));
   const recipeLabel = isRecipeFolder ? `${name} (version ${shortenHash(hash)})` : name;
   printNote(cli, `Testing ${recipeLabel}. The first test also builds its image.`);
   const progress = new TestProgress(cli);

@@ -1,6 +1,6 @@
 import { opensNetwork } from '../../../shared/model/open-network.ts';
 import { getWalkthroughRights, type ExistingLab } from '../../../shared/walkthrough/rights.ts';
-import type { WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
+import type { RequestedLab, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 import { printNote, requireConsent, type CliContext } from '../cli.ts';
 import { requireNetworkConsent, withoutNetworkConsent } from '../labs/network-consent.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
@@ -61,4 +61,19 @@ export async function approveRecipes(
     if (usesRecipeFolder)
       await withApproval(cli, withoutNetworkConsent(options), () => cli.client.call('lab.check', labRequest));
   }
+}
+
+/**
+ * Asks up front for the needs of the built-in recipes that these labs use. The consent ends with this command, so it
+ * only serves labs that the command deploys itself.
+ * @throws LabError 'input/*' | 'engine/*' | 'cancelled'
+ */
+export async function allowRecipeNeeds(
+  cli: CliContext,
+  labs: readonly RequestedLab[],
+  options: ApprovalOptions,
+): Promise<void> {
+  for (const { needs: labRequest } of labs)
+    if (cli.recipes.get(labRequest.recipe)?.needToAllow !== undefined)
+      await withApproval(cli, withoutNetworkConsent(options), () => cli.client.call('lab.check', labRequest));
 }

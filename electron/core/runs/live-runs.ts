@@ -148,8 +148,7 @@ export class LiveRuns {
       const deps = { ...this.deps, engine: await (newLabEngine ?? this.deps.engine.getForLab(lab)) };
       unlock = await this.#acquireLock(deps, lab, ignoresLock);
       const plan = await preparePlan(new RunPlanner(deps, this.subnets), deps);
-      const assertApproved = (steps: readonly Step[]) =>
-        assertStepsApproved(deps.recipes, steps, () => deps.engine.list(lab));
+      const assertApproved = (steps: readonly Step[]) => assertStepsApproved(deps, steps, () => deps.engine.list(lab));
       // The run checks the user's approval too, but checking it here first means that a refusal leaves no failed run
       // behind.
       await assertApproved(plan.steps);

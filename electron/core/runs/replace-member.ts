@@ -62,7 +62,7 @@ export async function planReplace(
   // Creating the new node needs the user's approval of the recipe, as a deploy does. So before anything is removed,
   // plan a deploy as if the lab had no nodes, only to check that approval.
   const freshDeploySteps = recipe.planDeploy({ ...labState, ...emptyLab });
-  await assertStepsApproved(deps.recipes, freshDeploySteps, () => Promise.resolve(resources));
+  await assertStepsApproved(deps, freshDeploySteps, () => Promise.resolve(resources));
   const oldContainerId = resources.nodes.find((container) => container.node === node)?.id;
   const removalPlan = await planner.removeMember(lab, { ...removalRequest, isReplaced: true });
   const buildSteps = async (currentLab: LabWithRecipe, removalSteps: readonly Step[]): Promise<readonly Step[]> => [

@@ -31,6 +31,7 @@ import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
 import { getActionWork } from './action-work.ts';
 import { assertStepsApproved } from './approval.ts';
+import { everyNeedAllowed } from './need-consents.ts';
 import { findLabRecipe } from '../recipes/catalogue.ts';
 import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
 import { actionRemedy } from '../../../shared/verdict/remedy.ts';
@@ -61,13 +62,15 @@ import { planReset } from './reset-node.ts';
 export class Runs extends LiveRuns {
   /**
    * Validates a deploy request and its plan, and fills in the defaults, without creating anything.
+   * @param isBeforeConsent accepts a built-in recipe whose need the user has not allowed yet
    * @throws LabError 'input/*' | 'engine/*'
    */
-  async validateDeploy(input: RequestInput): Promise<LabRequest> {
+  async validateDeploy(input: RequestInput, isBeforeConsent = false): Promise<LabRequest> {
     const request = this.#parseRequest(input, await listTakenLabNames(this.deps.engine, input.name));
     await this.#chooseEngine(request);
     const steps = await planDeploy(this.deps, this.subnets, request);
-    await assertStepsApproved(this.deps.recipes, steps, () => Promise.resolve(emptyLab.resources));
+    const deps = isBeforeConsent ? { ...this.deps, needConsents: everyNeedAllowed } : this.deps;
+    await assertStepsApproved(deps, steps, () => Promise.resolve(emptyLab.resources));
     return request;
   }
 

@@ -21,7 +21,11 @@ const actionInput = v.strictObject({
 /** The calls for labs, their nodes and members, and the runs that change them. */
 export const labCalls = {
   /** Validates a deploy request and fills in its defaults. Creates nothing. */
-  'lab.check': requestInput,
+  'lab.check': v.strictObject({
+    ...requestInput.entries,
+    /** Accepts a built-in recipe whose need is not allowed yet, for a form that asks when it is submitted. */
+    beforeConsent: v.optional(v.boolean()),
+  }),
   'lab.deploy': requestInput,
   /**
    * Validates a file of the user without creating anything. `content` is in Base64, because the backend detects the

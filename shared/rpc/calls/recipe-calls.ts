@@ -8,6 +8,7 @@ import {
   type RecipeReadResult,
   type RecipeReview,
 } from '../../model/recipe-folder.ts';
+import { recipeNeed } from '../../model/recipe-need.ts';
 import { labNameInput } from '../names.ts';
 
 /**
@@ -26,6 +27,13 @@ export const recipeCalls = {
    * version fail with `input/unapproved`.
    */
   'recipe.approve': recipeApproval,
+  /**
+   * Allows the need of a built-in recipe. The app's backend remembers that, and a command's does not. Calls that need it
+   * fail with `input/unapproved`.
+   */
+  'recipe.allow': recipeNeed,
+  /** Withdraws `recipe.allow`. The recipe's labs keep working. */
+  'recipe.disallow': recipeNeed,
   /** Takes an added recipe off the list, and revokes its approvals. Its labs keep working. */
   'recipe.remove': v.strictObject({ name: v.string() }),
   /** Stores the result of `quorate recipe test` for a version. */
@@ -39,6 +47,8 @@ export interface RecipeOutputs {
   'recipe.list': readonly RecipeCard[];
   'recipe.look': RecipeReadResult;
   'recipe.approve': RecipeReview;
+  'recipe.allow': void;
+  'recipe.disallow': void;
   'recipe.remove': void;
   'recipe.keepTest': void;
   'lab.recipe': LabRecipe;

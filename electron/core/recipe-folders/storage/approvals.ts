@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { shortenHash, type RecipeApproval } from '../../../../shared/model/recipe-folder.ts';
-import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { isOwnedByUser } from '../../../engines/owner.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import type { RecipeNetworks } from '../../recipes/catalogue.ts';
-import { weakensHostIsolation } from '../privileges.ts';
+import { isVirtualMachine, weakensHostIsolation } from '../privileges.ts';
 import type { CompiledVersion } from './compile.ts';
 import { addApprovalRecord, removeRecipeRecords } from './records.ts';
 import { parseRecipeManifest } from './version.ts';
@@ -174,9 +174,7 @@ export class RecipeApprovals {
     const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
     const { extent, allowedNeeds, needsApprovalRecord } = this.getPermissions(version);
     if (extent === 'nothing') throw createUnapprovedError(version);
-    // Ignore the needs of virtual machines: each has its own kernel, so its privileges cannot affect the host.
-    const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
-    const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
+    const needs = nodes.flatMap((node) => (isVirtualMachine(request, node) ? [] : node.needs));
     const unallowedNeeds = [...new Set(needs)].filter(
       (need) => weakensHostIsolation(need) && !allowedNeeds.includes(need),
     );

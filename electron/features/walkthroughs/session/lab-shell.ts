@@ -218,8 +218,9 @@ export class LabShell {
       await performWalkthroughAction(this.deps.client, this.lab, action, signal, onRun);
       return { commandLine: line, succeeded: true, exitCode: null, output: messages.join('\n'), failureReason: '' };
     } catch (thrown) {
-      const { code, message, fix = '' } = toWireError(thrown);
-      if (code === 'cancelled' || code.startsWith('engine/')) throw thrown;
+      const { code, message, fix = '', needToAllow } = toWireError(thrown);
+      // A need that is not allowed must reach the app, which asks for it.
+      if (code === 'cancelled' || code.startsWith('engine/') || needToAllow !== undefined) throw thrown;
       return {
         commandLine: line,
         succeeded: false,
