@@ -23,6 +23,7 @@
   import RichText from '../parts/rich-text.svelte';
   import { groupDeployFormErrors, createDeployForm, toDeployRequestInput } from './form.ts';
   import EngineTargetFields from './engine-target-fields.svelte';
+  import GivenConsent from './given-consent.svelte';
   import { listZones } from '../../shared/model/zones.ts';
   import { toZoneField } from '../../shared/model/zone-layout.ts';
 
@@ -138,7 +139,9 @@
     const checkedInput = input;
     let isCurrent = true;
     deployError = null;
-    shell.client.call('lab.check', checkedInput).then(
+    // The question about the recipe's need comes with the deploy, so it must not make the form invalid.
+    const consentOption = recipe.consent === undefined ? {} : { beforeConsent: true };
+    shell.client.call('lab.check', { ...checkedInput, ...consentOption }).then(
       (request) => {
         if (!isCurrent) return;
         validRequest = request;
@@ -211,6 +214,7 @@
     <div class="column">
       <p class="sub">{[recipe.purpose, recipe.summary].filter(Boolean).join(' ')}</p>
       {#if recipe.recreated !== undefined}<p class="sub"><RichText text={recipe.recreated} /></p>{/if}
+      <GivenConsent recipe={recipe.kind} />
       {#if followUps.length > 0}
         <div class="sub">
           {words.options.afterDeploy}

@@ -7,6 +7,7 @@ import { PaletteActions } from './actions.svelte.ts';
 import type { BackendConnection } from './connection.svelte.ts';
 import type { DesktopBridge } from './dial.ts';
 import { LabDialogs } from './lab-dialogs.svelte.ts';
+import { askToAllowNeed } from './need-consent.ts';
 import { ConfirmationDialogs } from './questions.svelte.ts';
 import { RecipeDialogs } from './recipe-dialogs.svelte.ts';
 import { RemedyHandover } from './remedy-handover.svelte.ts';
@@ -105,18 +106,34 @@ export class Shell {
   }
 
   /**
-   * Makes a backend call that creates nodes. If their recipe is not approved, shows it to the user for approval, and
-   * retries the call.
+   * Makes a backend call that creates nodes. If their recipe is not approved, or its need is not allowed, asks the user,
+   * and retries the call.
    * @throws LabError 'cancelled' if the user does not approve it
    */
   async callWithRecipeApproval<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
     try {
-      return await this.client.call(name, input);
+      return await this.callWithNeedConsent(name, input);
     } catch (thrown) {
       const { code, recipeVersion: hash } = toWireError(thrown);
       if (code !== 'input/unapproved' || hash === undefined) throw thrown;
       if (!(await this.recipeDialogs.review({ source: { hash }, purpose: 'approve' })))
         throw new LabError('cancelled', 'Cancelled.');
+      return this.client.call(name, input);
+    }
+  }
+
+  /**
+   * Makes a backend call that can deploy a built-in recipe. If its need is not allowed, asks the user, and retries the
+   * call.
+   * @throws LabError 'cancelled' if the user does not allow it
+   */
+  async callWithNeedConsent<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
+    try {
+      return await this.client.call(name, input);
+    } catch (thrown) {
+      const { needToAllow } = toWireError(thrown);
+      if (needToAllow === undefined) throw thrown;
+      if (!(await askToAllowNeed(this, needToAllow))) throw new LabError('cancelled', 'Cancelled.');
       return this.client.call(name, input);
     }
   }

@@ -242,7 +242,9 @@ export class WalkthroughState {
     }
     // Leave the flight recorder's past, so that the user sees the effect.
     this.lab.pastViews.returnToLive();
-    await this.shell.awaitOrShowError(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
+    await this.shell.awaitOrShowError(
+      this.shell.callWithNeedConsent('walkthrough.run', { lab: this.lab.name, command: id }),
+    );
   }
 
   /**
@@ -312,14 +314,16 @@ export class WalkthroughState {
       }));
     // Ignore a failure here, because the pane shows the error.
     if (agreed)
-      await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step: stepIndex }).catch(() => undefined);
+      await this.shell
+        .callWithNeedConsent('walkthrough.jump', { lab: this.lab.name, step: stepIndex })
+        .catch(() => undefined);
   }
 
   /** Has Quorate perform the current step ("Do it for me"). */
   async runStepCommands(): Promise<void> {
     this.lab.pastViews.returnToLive();
     // Ignore a failure here, because the pane shows the error.
-    await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
+    await this.shell.callWithNeedConsent('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
   }
 
   /** Stops "Do it for me". The walkthrough stays open. */

@@ -11,6 +11,20 @@ export const recipeWords = {
     tooManyFiles: (limit: number) => `These are more than ${limit} files. Use the command line for so many.`,
   },
 
+  needConsent: {
+    question: (title: string) => `Give ${title} rights over this machine?`,
+    risk: 'Its nodes need a privilege with which root in a node can take over this machine. Run only software that you trust in them.',
+    privilege: 'Privilege',
+    alternative: 'Alternative',
+    virtualMachines: 'Virtual machines do not need it. Choose them in the options of the recipe.',
+    remembered: (title: string) =>
+      `The app remembers this for all labs of ${title}. You can withdraw it in the options of the recipe.`,
+    allow: 'Allow',
+    given: 'You have given this recipe rights over this machine',
+    afterWithdrawal: 'If you withdraw them, the next deploy asks again. Existing labs keep them.',
+    withdraw: 'Withdraw',
+  },
+
   recipe: {
     add: 'Add a recipe…',
     addFolder: 'Add a recipe from a folder…',
