@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { untilIdle } from './idle-machine.ts';
 import { plainEnvironment } from './plain-environment.ts';
+import { listAllowArguments } from '../engine/allow-needs.ts';
 
 export const cli = join(import.meta.dirname, 'cli.js');
 
@@ -34,6 +35,6 @@ export async function timed(work: () => Promise<unknown>): Promise<number> {
 
 /** Deploys a lab, calls `use`, and destroys the lab. @param words the arguments of `quorate deploy` */
 export async function withLab<T>(lab: string, words: readonly string[], use: () => Promise<T>): Promise<T> {
-  await quorate('deploy', ...words, '--name', lab);
+  await quorate('deploy', ...words, ...listAllowArguments(words[0] ?? ''), '--name', lab);
   return use().finally(() => quorate('destroy', lab));
 }

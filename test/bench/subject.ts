@@ -7,6 +7,7 @@ import { createMemoryTransports } from '../../electron/lib/rpc/memory-transport.
 import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { spread } from './measure.ts';
 import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
+import { allowAllNeeds } from '../engine/allow-needs.ts';
 
 /** The system under test in benchmarks: a workbench in this process with an RPC client, as the command line uses it. */
 export interface Subject {
@@ -32,6 +33,7 @@ export async function openSubject(): Promise<Subject> {
   serveClient(serverTransport, workbench.handlers);
   const client = new RpcClient(clientTransport);
   await client.call('engine.look', {});
+  await allowAllNeeds(client);
   const timed = async (call: () => Promise<{ readonly runId: string }>): Promise<Timed> => {
     const begun = performance.now();
     const { runId } = await call();

@@ -9,6 +9,7 @@ import { ownState, startBackend, type Backend } from './backend.ts';
 import { objectsOf, sweep, tryInNode } from './docker.ts';
 import { finished } from './runs.ts';
 import { testWindow } from './test-window.ts';
+import { allowAllNeeds } from '../engine/allow-needs.ts';
 
 /** Options of a spec file. */
 export interface Options {
@@ -132,6 +133,7 @@ export function useApp(environment: Readonly<Record<string, string>> = {}): App 
       }
     },
     deploy: async (input) => {
+      await allowAllNeeds(running().client);
       const { lab, runId } = await running().client.call('lab.deploy', input);
       labs.add(lab);
       await finished(running().client, runId);

@@ -12,6 +12,7 @@ import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
 import { expectWrites } from '../engine/expect-safe.ts';
+import { listAllowArguments } from '../engine/allow-needs.ts';
 
 /** A lab whose backend is killed repeatedly. The test checks it with the command line, and directly in the engine. */
 export class KillLab {
@@ -98,7 +99,8 @@ export class KillLab {
 
   /** Returns the command-line arguments that deploy the lab. */
   deploy(nodes: number): readonly string[] {
-    return ['deploy', this.recipe.info.kind, '--name', this.name, '--nodes', String(nodes)];
+    const { kind } = this.recipe.info;
+    return ['deploy', kind, '--name', this.name, '--nodes', String(nodes), ...listAllowArguments(kind)];
   }
 
   /** Writes a row, takes a snapshot, and writes another row. */

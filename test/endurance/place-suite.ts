@@ -5,6 +5,7 @@ import { quorateJson, inspectWithCli, quorate, startQuorate } from '../engine/qu
 import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
 import { markIfSplit } from '../engine/expect-safe.ts';
+import { listAllowArguments } from '../engine/allow-needs.ts';
 
 /** A lab to test on an engine target other than the container engine. */
 export interface EngineTargetLab {
@@ -59,7 +60,7 @@ export function testLabsOnTarget(place: string, labs: readonly EngineTargetLab[]
       { timeout: 1_800_000, tags: ['independent'] },
       async ({ onTestFailed }) => {
         onTestFailed(async () => void (await quorate('destroy', lab, '--yes')));
-        const options = ['--on', place, '--name', lab, '--nodes', String(nodes)];
+        const options = ['--on', place, '--name', lab, '--nodes', String(nodes), ...listAllowArguments(recipe)];
         await expectQuorateSucceeds('deploy', recipe, ...options, ...settings.flatMap((setting) => ['--set', setting]));
         await waitForInspectedView(lab, ({ state }) => state === 'complete');
         const { write, read } = getRowCommands(recipe);

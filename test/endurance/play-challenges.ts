@@ -8,6 +8,7 @@ import type { Challenge, Inspection } from '../../shared/public/index.ts';
 import { quorateJson, buildCli, cli, testStateEnvironment, quorate } from '../engine/quorate.ts';
 import { sampleChoices } from '../runner/sample.ts';
 import { getRecipeSubject, subjectNames } from '../troubles/subjects.ts';
+import { listAllowArguments } from '../engine/allow-needs.ts';
 
 /**
  * How long the test waits to check that a challenge does not solve itself. After a restart, it waits for the recipe's
@@ -63,7 +64,8 @@ export function playChallenges(name: string): void {
     test(`${name}, ${level}: ${getTaskKey(task)}`, { timeout: 900_000, tags: ['independent'] }, async () => {
       const lab = `play-${level}-${seed}-${process.pid}`;
       onTestFinished(() => destroyChallengeLab(lab), 120_000);
-      await quorateJson('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));
+      const options = ['--name', lab, '--level', level, '--seed', String(seed), ...listAllowArguments(name)];
+      await quorateJson('challenge', name, ...options);
       expect(await runChallengeCheck(lab), 'at the start').toMatchObject({ exitCode: 1, state: 'running' });
       expect(await quorateJson<Inspection>('inspect', lab)).toMatchObject({
         verdict: { mark: 'todo', healthy: false },

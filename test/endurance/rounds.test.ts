@@ -9,6 +9,7 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { until } from '../engine/until.ts';
 import { expectWrites } from '../engine/expect-safe.ts';
+import { allowAllNeeds } from '../engine/allow-needs.ts';
 
 /**
  * One backend deploys and destroys this lab again and again, as in an app that stays open all day. Nothing may be left
@@ -32,6 +33,7 @@ serveClient(far, workbench.handlers);
 const client = new RpcClient(near);
 
 beforeAll(() => client.call('engine.look', {}));
+beforeAll(() => allowAllNeeds(client));
 afterAll(async () => {
   const engine = await workbench.engine.getForLab(lab);
   const { nodes, networks } = await engine.list(lab);

@@ -11,6 +11,7 @@ import {
 } from '../../electron/features/walkthroughs/storage/shipped.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
+import { allowAllNeeds } from '../engine/allow-needs.ts';
 
 const names = await listShippedWalkthroughs();
 const recipes = createRecipeStore();
@@ -21,6 +22,7 @@ serveClient(far, workbench.handlers);
 const client = new RpcClient(near);
 
 beforeAll(() => client.call('engine.look', {}));
+beforeAll(() => allowAllNeeds(client));
 afterAll(async () => {
   client.close();
   await workbench.close();

@@ -7,6 +7,7 @@ import type { NodeImageSubject } from './node-base-subjects.ts';
 import { openUserTerminal, type UserTerminal } from './node-base-terminal.ts';
 import { openEngine } from './open-engine.ts';
 import { buildCli, quorate } from './quorate.ts';
+import { listAllowArguments } from './allow-needs.ts';
 
 /** The most rows that a greeting may take of the terminal's 16. */
 const maxGreetingRows = 7;
@@ -55,7 +56,10 @@ export function describeNodeImage(subject: NodeImageSubject): void {
       await buildCli();
       engine = await openEngine();
       terminals = new Terminals({ engine });
-      expect(await quorate('deploy', ...deploy.split(' '), '--name', lab)).toMatchObject({ exitCode: 0 });
+      const [kind = '', ...options] = deploy.split(' ');
+      expect(await quorate('deploy', kind, ...options, ...listAllowArguments(kind), '--name', lab)).toMatchObject({
+        exitCode: 0,
+      });
       if (action !== undefined) expect(await quorate('do', lab, action, node, '--yes')).toMatchObject({ exitCode: 0 });
       const found = (await engine.list(lab)).nodes.find((one) => one.node === node);
       nodeId = found?.id ?? '';

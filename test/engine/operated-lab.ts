@@ -7,6 +7,7 @@ import { hasElections } from '../../shared/model/replication.ts';
 import { getTally } from '../../shared/verdict/quorum.ts';
 import { docker } from '../e2e/docker.ts';
 import { markIfSplit } from './expect-safe.ts';
+import { listAllowArguments } from './allow-needs.ts';
 
 /** Runs the command line, expects exit code 0, and returns the trimmed stdout. */
 export async function quorateOk(...args: readonly string[]): Promise<string> {
@@ -23,7 +24,7 @@ export async function quorateOk(...args: readonly string[]): Promise<string> {
 export async function deployOperatedLab(purpose: string, recipe: string, ...args: readonly string[]) {
   const name = `${purpose}-${process.pid}`;
   onTestFinished(async () => void (await quorate('destroy', name, '--yes')), 120_000);
-  await quorateOk('deploy', recipe, '--name', name, ...args);
+  await quorateOk('deploy', recipe, '--name', name, ...listAllowArguments(recipe), ...args);
   const sh = (node: string, script: string) => quorate('exec', name, node, '--', 'bash', '-ec', script);
   const seen = (isExpected: (view: LabView) => boolean) => {
     let last: LabView | null = null;

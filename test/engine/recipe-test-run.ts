@@ -5,10 +5,12 @@ import { expect } from 'vitest';
 import type { TestReport } from '../../electron/features/trials/recipe-test/report.ts';
 import type { RecipeReview } from '../../shared/model/recipe-folder.ts';
 import { quorateJson, startQuorate } from './quorate.ts';
+import { listAllowArguments } from './allow-needs.ts';
 
 /** Runs `quorate recipe test` without a timeout. Returns its exit code, stderr, and a line for each failed check. */
 export async function runRecipeTestCommand(...args: readonly string[]) {
-  const { exitCode, stdout, stderr } = await startQuorate(['recipe', 'test', ...args, '--yes', '--json']).ended;
+  const options = [...listAllowArguments(args[0] ?? ''), '--yes', '--json'];
+  const { exitCode, stdout, stderr } = await startQuorate(['recipe', 'test', ...args, ...options]).ended;
   const report = JSON.parse(stdout) as TestReport;
   expect(report.cases, stderr).toBeDefined();
   const failed = report.cases.flatMap(({ id, checks }) =>

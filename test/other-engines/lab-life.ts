@@ -10,6 +10,7 @@ import { pendingTunnelChecks, expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
 import type { OtherEngine } from './other-engine.ts';
 import { expectWrites } from '../engine/expect-safe.ts';
+import { listAllowArguments } from '../engine/allow-needs.ts';
 
 /** The ways to break a node, each with its repair and with what Quorate must show meanwhile. */
 const faults = {
@@ -108,7 +109,14 @@ export function testLabLifecycle(
     });
 
     it('is deployed and written to', async () => {
-      await expectQuorateSucceeds('deploy', kind, '--name', lab, ...settings.flatMap((setting) => ['--set', setting]));
+      await expectQuorateSucceeds(
+        'deploy',
+        kind,
+        '--name',
+        lab,
+        ...listAllowArguments(kind),
+        ...settings.flatMap((setting) => ['--set', setting]),
+      );
       isDeployed = true;
       await expectLabWorks('deployed');
     });

@@ -8,6 +8,7 @@ import { inspectWithCli } from '../engine/quorate.ts';
 import { getLocalRowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
 import { roles, type ProcedureStep, type ProcedureSubject, type Role } from './procedure.ts';
+import { listAllowArguments } from '../engine/allow-needs.ts';
 
 /** How long a client waits for its server. Without a quorum, some servers never respond. */
 const requestTimeoutMs = 5000;
@@ -40,7 +41,14 @@ export class ProcedureLab {
   /** Deploys the lab, and takes the snapshot at which every procedure begins. */
   async deploy(): Promise<void> {
     const { recipe, settings = [] } = this.subject;
-    await quorateOk('deploy', recipe, '--name', this.name, ...settings.flatMap((setting) => ['--set', setting]));
+    await quorateOk(
+      'deploy',
+      recipe,
+      '--name',
+      this.name,
+      ...listAllowArguments(recipe),
+      ...settings.flatMap((setting) => ['--set', setting]),
+    );
     await quorateOk('snapshot', 'take', this.name, 'healthy');
     await this.#begin();
   }

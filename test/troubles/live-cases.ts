@@ -18,6 +18,7 @@ import { isInSample } from './case-sample.ts';
 import { recordMoment } from './recorder.ts';
 import { hasRecording, writeRecording, type RecordedMoment } from './recording.ts';
 import { listRecipeCaseIds, listSiblingsWithTrouble, getRecipeSubject, type RecipeSubject } from './subjects.ts';
+import { allowAllNeeds } from '../engine/allow-needs.ts';
 
 /**
  * The Vitest options of a case: a timeout of 20 minutes, and the tag that lets a resumed run skip it once it has
@@ -43,6 +44,7 @@ export function useCaseRunner({ recipe, recipeUnderTest, file }: RecipeSubject) 
       client: createDirectClient(() => workbench.handlers),
     });
     await backend.client.call('engine.look', {});
+    await allowAllNeeds(backend.client);
     await removeAbandonedLabs(backend, console.info);
     const names = await reserveTestLabNames();
     bench = new LabFixture({

@@ -10,6 +10,7 @@ import type { RunView } from '../../../shared/model/run.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import type { FakeExec } from '../engines/fake-exec.ts';
 import { getFakeReplication } from '../shared/traits.ts';
+import { everyNeedAllowed } from '../../../electron/core/runs/need-consents.ts';
 
 /** A token as `microovn cluster add` prints it. */
 export const secret = `eyJzZWNyZXQiOi${'J0b2tlbiI6IjEyMzQ1Njc4OTAi'.repeat(4)}`;
@@ -67,7 +68,15 @@ export class RunsOnFake {
       },
     };
     const closeTerminals = (lab: string, node?: string) => this.closed.push(node ?? lab);
-    return new Runs({ engine: this.engine, labs, images, recipes, closeTerminals, ...overrides });
+    return new Runs({
+      engine: this.engine,
+      labs,
+      images,
+      recipes,
+      needConsents: everyNeedAllowed,
+      closeTerminals,
+      ...overrides,
+    });
   }
 
   /** Deploys the lab `a`, and waits until the run has ended. */
