@@ -9,7 +9,7 @@ export type ErrorCode =
   | 'input/invalid' // a value is not valid; `field` names it
   | 'input/unknown' // there is no such recipe, lab, node, option or call
   | 'input/taken' // the name is in use
-  | 'input/unapproved' // the user has not approved this recipe, or a need; `recipeVersion` or `needToAllow` names it
+  | 'input/unapproved' // the user has not approved this recipe, or one of its needs; `recipeVersion` names it
   | 'engine/unreachable' // no container engine responds
   | 'engine/denied' // this user has no permission to use the engine
   | 'engine/refused' // the engine responded with an error

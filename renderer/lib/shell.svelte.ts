@@ -106,8 +106,8 @@ export class Shell {
   }
 
   /**
-   * Makes a backend call that creates nodes. If their recipe is not approved, or its need is not allowed, asks the user,
-   * and retries the call.
+   * Makes a backend call that creates nodes. If their recipe is not approved, or its need is not allowed, asks the
+   * user, and retries the call.
    * @throws LabError 'cancelled' if the user does not approve it
    */
   async callWithRecipeApproval<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {

@@ -71,4 +71,5 @@ test('the options withdraw the consent', async ({ page }) => {
   await withdraw.click();
   await expect(withdraw).toHaveCount(0);
   expect(listInputs(server, 'recipe.disallow')).toEqual([needToAllow]);
+  expect(listInputs(server, 'lab.deploy')).toEqual([]);
 });

@@ -37,7 +37,7 @@ it.each([
 ])('takes a typed yes, but not a missing terminal, as consent (terminal: %s)', async (isTTY, calls) => {
   const [stdin, stderr] = [0, 1].map(() => Object.assign(new PassThrough(), { isTTY }));
   stdin?.write('y\n');
-  const call = vi.fn((_name: string) => Promise.resolve());
+  const call = vi.fn<(name: string) => Promise<void>>(() => Promise.resolve());
   const cli = { stdin, stderr, client: { call }, signal: new AbortController().signal } as unknown as CliContext;
   const error = new LabError('input/unapproved', 'No.');
   expect(await allowRecipeNeed(cli, toyNeed, error, {}).catch((thrown: unknown) => thrown)).toBe(

@@ -1,7 +1,6 @@
 import type { ReviewedPrivilege } from '../../../shared/model/recipe-folder.ts';
 import type { Privilege } from '../../../shared/model/recipe.ts';
-import { usesVirtualMachines, type LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCapability, NodeSpec } from '../../engines/specs.ts';
+import type { NodeCapability } from '../../engines/specs.ts';
 import { rootPrivilege } from '../recipes/root-privilege.ts';
 
 /**
@@ -56,7 +55,3 @@ export function toPrivileges(needs: DeclaredNeeds): readonly Privilege[] {
 
 /** Whether a need weakens the isolation between a container and its host. */
 export const weakensHostIsolation = (need: NodeCapability): boolean => needDescriptions[need].level === 'host';
-
-/** Whether a node is a virtual machine. It then has its own kernel, so its needs cannot affect the host. */
-export const isVirtualMachine = (request: LabRequest, node: NodeSpec): boolean =>
-  usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);

@@ -4,7 +4,7 @@ import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { isOwnedByUser } from '../../engines/owner.ts';
 import type { NodeSpec } from '../../engines/specs.ts';
-import { isVirtualMachine } from '../recipe-folders/privileges.ts';
+import { isVirtualMachine } from '../recipes/virtual-machine.ts';
 import type { RecipeNetworks } from '../recipes/catalogue.ts';
 import { parseRequestLabel } from '../labs/read-lab-request.ts';
 import type { Step } from '../steps/step.ts';

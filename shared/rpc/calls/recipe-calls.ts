@@ -28,8 +28,8 @@ export const recipeCalls = {
    */
   'recipe.approve': recipeApproval,
   /**
-   * Allows the need of a built-in recipe. The app's backend remembers that, and a command's does not. Calls that need it
-   * fail with `input/unapproved`.
+   * Allows the need of a built-in recipe. The app's backend remembers that, and a command's does not. Calls that
+   * need it fail with `input/unapproved`.
    */
   'recipe.allow': recipeNeed,
   /** Withdraws `recipe.allow`. The recipe's labs keep working. */
