@@ -1,4 +1,5 @@
-import { describeHostPrivileges, type RecipeNeed } from '../../shared/model/recipe-need.ts';
+import type { RecipeNeed } from '../../shared/model/recipe-need.ts';
+import { describeHostPrivileges } from '../../shared/text/host-privileges.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { ConfirmationDialogs } from './questions.svelte.ts';
 import type { BackendStores } from './stores.svelte.ts';

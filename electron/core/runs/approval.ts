@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { describeHostPrivileges } from '../../../shared/model/recipe-need.ts';
+import { describeHostPrivileges } from '../../../shared/text/host-privileges.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { isOwnedByUser } from '../../engines/owner.ts';
