@@ -4,7 +4,7 @@
   import Button from '../parts/button.svelte';
   import Notice from '../parts/notice.svelte';
 
-  /** Says that the user has allowed the need of a built-in recipe, and lets them withdraw that. Otherwise it is empty. */
+  /** If the user has allowed the need of a built-in recipe, says so, and lets them withdraw that. */
   interface Props {
     /** The recipe's `kind`. */
     recipe: string;
