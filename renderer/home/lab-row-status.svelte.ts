@@ -49,6 +49,7 @@ export class LabRowStatus {
       databases: this.#view?.databases ?? lab.databases,
       isEngineResponding: this.#isEngineReady,
       nodes: this.#view?.nodes,
+      workloads: (this.#view ?? lab).workloads,
       actions: this.shell.stores.recipe(lab.recipe)?.actions,
       isWatched: this.#isWatched,
       partlyRestoredSnapshot,

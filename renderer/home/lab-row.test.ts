@@ -7,6 +7,7 @@ import { getVerdictSeverity, computeVerdict } from '../../shared/verdict/verdict
 import { getRunProgress } from '../lib/progress.ts';
 import { words } from '../lib/words.ts';
 import { formatLabCounts, buildLabRowContent, type LabRowFacts } from './lab-row.ts';
+import { workloads } from '../../test/fakes/shared/workloads.ts';
 
 function lab(states: readonly NodeState[], more: Partial<LabSummary> = {}): LabSummary {
   return {
@@ -37,6 +38,15 @@ test('a healthy lab shows its headline and a button to open it', () => {
     'open',
     'running',
   ]);
+});
+
+test('a lab whose packets do not arrive needs attention', () => {
+  const row = buildLabRowContent(lab(['running', 'running', 'running']), {
+    ...healthy,
+    databases: [northbound([true, true, true])],
+    workloads: workloads({ judge: () => 'fails' }),
+  });
+  expect([row.mark, row.headline, row.group]).toEqual(['danger', 'No packets arrive', 'needs attention']);
 });
 
 test('the row names an interruption instead of an outage', () => {

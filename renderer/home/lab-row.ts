@@ -14,6 +14,7 @@ import { getRunProgress } from '../lib/progress.ts';
 import { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
 import { words } from '../lib/words.ts';
 import type { MarkKind } from '../parts/kinds.ts';
+import { isUplinkHost } from '../../shared/model/workloads.ts';
 
 /** The one action that a lab's row on the home page suggests, with the title of its button. */
 export type SuggestedLabAction =
@@ -46,6 +47,8 @@ export interface LabRowFacts {
   readonly run: RunView | undefined;
   /** The databases of the current observation, or else of the last one. Empty if the lab was never observed. */
   readonly databases: readonly DatabaseView[];
+  /** The lab's instances and their traffic, from the same observation as `databases`. */
+  readonly workloads?: VerdictInput['workloads'];
   /** The nodes of the current observation, which also say whether they respond. */
   readonly nodes?: VerdictInput['nodes'] | undefined;
   /** The actions of the lab's recipe. */
@@ -133,7 +136,9 @@ function buildDefaultContent(lab: LabSummary) {
   const runningCount = countRunningNodes(lab);
   const total = lab.nodes.length;
   const isPartlyRunning = runningCount > 0 && runningCount < total;
-  const nodes = isPartlyRunning ? words.row.someRunning(runningCount, total) : words.home.nodeCount(total);
+  const nodes = isPartlyRunning
+    ? words.row.someRunning(runningCount, total)
+    : words.home.nodeCount(lab.nodes.filter((node) => !isUplinkHost(node)).length);
   return {
     nodeCountText: nodes,
     isBasedOnObservation: false,
@@ -190,8 +195,8 @@ interface LabHealth {
   readonly suggestedAction: SuggestedLabAction;
 }
 
-function assessHealth(lab: LabSummary, { databases, nodes, actions = [] }: LabRowFacts): LabHealth {
-  const verdictInput = { ...lab, nodes: nodes ?? lab.nodes, databases };
+function assessHealth(lab: LabSummary, { databases, nodes, workloads, actions = [] }: LabRowFacts): LabHealth {
+  const verdictInput = { ...lab, nodes: nodes ?? lab.nodes, databases, workloads };
   const verdict = computeVerdict(verdictInput, /* now */ 0);
   const [remedy] = listRepairs(verdictInput, actions);
   const suggestedAction: SuggestedLabAction =

@@ -7,6 +7,8 @@ import { canWrite } from '../verdict/can-write.ts';
 import type { VerdictInput, Verdict } from '../verdict/verdict-types.ts';
 import { getQuorum } from '../verdict/quorum.ts';
 import { getRolePhrases } from '../verdict/role-phrases.ts';
+import { isUplinkHost } from '../model/workloads.ts';
+import { formatInstances } from '../verdict/workload-forecast.ts';
 
 /**
  * Lists what can still go wrong in a lab that has a fault, a sentence each: first the risks to the data, then the risk
@@ -17,6 +19,7 @@ export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNod
     .filter((one) => !hasElections(one) && !hasSplitWarning(lab, one))
     .flatMap(listDataRisks);
   const essentialNodes = lab.nodes
+    .filter((node) => !isUplinkHost(node))
     .filter(({ state, cut, outside: isNonMember }) => state === 'running' && cut !== true && isNonMember !== true)
     .map(({ name }) => name)
     .filter((name) => !expendableNodes.includes(name));
@@ -25,8 +28,18 @@ export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNod
   const isFragile = essentialNodes.length > 0 && !isSavingSnapshot && canWrite(lab, noFurtherFailures).canWrite;
   return [
     ...new Set(dataRiskSentences),
+    ...describeStrandedInstances(lab),
     ...(isFragile ? [`Writes can stop if ${formatNodeList(essentialNodes, 'or')} fails.`] : []),
   ];
+}
+
+/** Names the instances whose disks are on nodes that are off, which a lab that accepts writes could hide. */
+function describeStrandedInstances({ nodes, workloads }: VerdictInput): readonly string[] {
+  const isOff = (node: string) => nodes.some(({ name, state }) => name === node && state === 'stopped');
+  const stranded = workloads?.instances.filter(({ node }) => isOff(node)) ?? [];
+  if (stranded.length === 0) return [];
+  const homes = [...new Set(stranded.map(({ node }) => node))];
+  return [`${formatInstances(stranded.map(({ name }) => name))} cannot run without ${formatNodeList(homes)}.`];
 }
 
 const hasSplitWarning = ({ warnings = [] }: VerdictInput, { id }: DatabaseView) =>

@@ -38,7 +38,7 @@ export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 /** A snapshot that is being taken. */
 export interface SnapshotPause {
   /** The state from which the headline was computed before the snapshot. Null if the lab was not observed then. */
-  readonly before: Pick<LabView, 'state' | 'nodes' | 'databases'> | null;
+  readonly before: Pick<LabView, 'state' | 'nodes' | 'databases' | 'workloads'> | null;
 }
 
 /** A node that has just come back, and has not caught up yet. */
@@ -162,6 +162,8 @@ export interface LabSummary {
   }[];
   /** From the last observation. Empty if there was none. */
   readonly databases: readonly DatabaseView[];
+  /** From the last observation. Missing if there was none, or the recipe observes no instances. */
+  readonly workloads?: WorkloadsView;
   readonly state: LabState;
   readonly runId: string | null;
   /** Who deployed the lab, e.g. `anna@laptop`. Missing if an earlier version of Quorate deployed it. */

@@ -19,7 +19,7 @@ export interface ResizeForecast {
   readonly margin?: number;
   /** The headline's clause afterwards, e.g. `can lose only node-4`. Missing if the product's choices decide. */
   readonly clause?: string;
-  /** The changes of the databases, in whole sentences. */
+  /** The changes of the instances, gateways and databases, in whole sentences. */
   readonly effects: readonly string[];
   /** One sentence with the margin afterwards. */
   readonly outcome?: string;

@@ -54,3 +54,24 @@ export interface WorkloadsView {
   /** Only has the paths that have been tested. */
   readonly traffic: readonly TrafficResult[];
 }
+
+/** Whether a node is the uplink's host. Unlike `UplinkView.host`, this is known before the product has an uplink. */
+export const isUplinkHost = ({ auxiliary }: { readonly auxiliary?: string }): boolean => auxiliary === 'uplink';
+
+/** Lists the instances that run, or may run, on these nodes. Without `nodes`, lists those of the whole lab. */
+export const listLiveInstances = (
+  workloads: WorkloadsView | undefined,
+  nodes?: readonly string[],
+): readonly InstanceView[] =>
+  (workloads?.instances ?? []).filter(({ node, state }) => state !== 'stopped' && nodes?.includes(node) !== false);
+
+/** Lists the results in this state. The last result of an instance that has stopped since then no longer counts. */
+export function listTraffic(
+  workloads: WorkloadsView | undefined,
+  state: TrafficResult['state'],
+): readonly TrafficResult[] {
+  const stopped = new Set(workloads?.instances.filter((one) => one.state === 'stopped').map(({ name }) => name));
+  return (workloads?.traffic ?? []).filter(
+    (result) => result.state === state && !stopped.has(result.from) && !stopped.has(result.to),
+  );
+}

@@ -5,6 +5,9 @@ import type { WarningCode } from '../model/warning-codes.ts';
 import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
 import { findInterruptionHeadline } from './interruption.ts';
+import { listTraffic } from '../model/workloads.ts';
+import { plural } from '../text/sentences.ts';
+import { formatInstances } from './workload-forecast.ts';
 
 /**
  * The generic codes whose warnings never report a fault of their own. They describe how the lab was built, nodes
@@ -46,6 +49,21 @@ export function describeFirstFault(
 export const describeLinkFault = (lab: VerdictInput, linkCode: WarningCode): string =>
   describeFirstFault(lab, ({ code }) => code === linkCode) ?? '';
 
+/**
+ * Names tested paths whose packets do not arrive, e.g. `c1 and c2 cannot reach outside, and 1 more path fails`. It
+ * starts with the destination that most instances miss. Null if there are none.
+ */
+export function describeFailingTraffic({ workloads }: VerdictInput): string | null {
+  const failures = listTraffic(workloads, 'fails');
+  const listSenders = (destination: string) => failures.filter(({ to }) => to === destination).map(({ from }) => from);
+  const [worst] = failures.toSorted((a, b) => listSenders(b.to).length - listSenders(a.to).length);
+  if (worst === undefined) return null;
+  const senders = listSenders(worst.to);
+  const otherCount = failures.length - senders.length;
+  const rest = otherCount === 0 ? '' : `, and ${otherCount} more ${plural(otherCount, 'path fails', 'paths fail')}`;
+  return `${formatInstances(senders)} cannot reach ${worst.to}${rest}`;
+}
+
 /** The reason for each state of a lab other than `complete`. */
 const unfinishedReasons = {
   forming: 'a run is changing the lab',
@@ -56,7 +74,8 @@ const unfinishedReasons = {
 /**
  * Returns the first reason why a lab is not healthy, without a full stop, or null if it is healthy. A healthy lab can
  * still be too small to lose a node. The most basic reasons come first: the status is hidden, a node is down, writes
- * fail, the lab is unfinished, a database is degraded, a member does not respond, a warning reports a fault.
+ * fail, the lab is unfinished, a database is degraded, a member does not respond, a warning reports a fault,
+ * packets of instances do not arrive.
  *
  * The last two parameters only save work for a caller that has already computed them.
  * @param databaseSummaries for each database, the summary that the strip shows as a cell
@@ -79,6 +98,7 @@ export function explainUnhealthy(
     describeDegradedDatabase(databaseSummaries) ??
     describeUnresponsiveMember(lab) ??
     describeFirstFault(lab) ??
+    describeFailingTraffic(lab) ??
     describePendingChecks(lab)
   );
 }

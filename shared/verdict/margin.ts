@@ -15,6 +15,8 @@ import { describeImpairedServers, isCellHealthy, hasAllMembers, type StripCell }
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
 import { advisePlacement } from './placement.ts';
 import { getGroupMargin } from './zones.ts';
+import { describeInstanceCaveat } from './workload-headline.ts';
+import { isUplinkHost } from '../model/workloads.ts';
 
 // The status icon and the background colour of a headline.
 const green = { mark: 'ok', background: 'none' } as const;
@@ -63,18 +65,23 @@ export function buildMarginVerdict(
     // During a run, the other nodes may be about to get their replicas.
     if (lab.state === 'forming' && lab.nodes.length - auxiliaryNodes.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', background: 'none', ...marginFields };
-    const isSingleNode = lab.nodes.filter(({ outside }) => outside !== true).length === 1;
+    const isSingleNode = lab.nodes.filter((node) => node.outside !== true && !isUplinkHost(node)).length === 1;
     if (isSingleNode)
       return { text: 'Single node, no redundancy', detail: faultText ?? '', ...baseColour, ...marginFields };
   }
   const detail = joinNotes([...describeRefusingMembers(lab), buildDetail(lab, cells, obstacles)]);
   const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
   if (margin > 0) {
-    const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${suffix}`;
+    const nodesClause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}`;
+    const clause = `${nodesClause}${suffix}`;
+    const caveat = describeInstanceCaveat(lab, expendable, plural(margin, 'its', 'their'));
     // A zone that is needed by design leaves the lab green, but not one that is needed while members are missing.
     const isDegraded = zoneLimit !== undefined && unavailableNodeNotes.length > 0;
     return {
-      ...buildHeadlineFields(clause),
+      ...buildHeadlineFields(clause, caveat),
+      // After `but not east`, the caveat would seem to be about that zone.
+      ...(caveat !== null &&
+        zoneLimit !== undefined && { text: buildHeadlineFields(`${nodesClause} (${caveat})${suffix}`).text }),
       ...(zoneLimit !== undefined && { zoneLimit }),
       detail: isDegraded ? joinNotes([...unavailableNodeNotes, detail]) : detail,
       ...(isDegraded || lab.databases.some(hasStaleStandby) ? amber : baseColour),
@@ -100,16 +107,16 @@ export function buildMarginVerdict(
       : describeExpendableNodes(listedNodes, neededNodes);
   const colour = isLimitedByDesign(lab, cells, obstacles) ? baseColour : amber;
   return {
-    ...buildHeadlineFields(clause),
+    ...buildHeadlineFields(clause, describeInstanceCaveat(lab, listedNodes, "a lost node's")),
     detail: joinNotes([...unavailableNodeNotes, detail]),
     ...colour,
     ...marginFields,
   };
 }
 
-/** Returns a clause such as `can lose any 1 node`, together with its capitalised form as the headline's text. */
-const buildHeadlineFields = (clause: string) => ({
-  text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`,
+/** Returns a clause such as `can lose any 1 node`, and the headline's text: its capitalised form, and any caveat. */
+const buildHeadlineFields = (clause: string, caveat: string | null = null) => ({
+  text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}${caveat === null ? '' : `; ${caveat}`}`,
   clause,
 });
 

@@ -18,6 +18,7 @@ import { adviseBringingBack } from './unavailable-nodes.ts';
 import { computeVerdict } from './verdict.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import { getMajority } from './votes.ts';
+import { describeWorkloadRemoval } from './workload-forecast.ts';
 
 /** What a recipe contributes to the forecast of a resize. */
 export interface ResizeRules {
@@ -31,7 +32,8 @@ const maxAdvisedNodes = 2;
 
 /**
  * Forecasts what adding or removing a node changes: the roles in each database, the margin afterwards, and how to raise
- * it. The margin is that of the headline, for the predicted lab. Says nothing unless every database works now.
+ * it. The margin is that of the headline, for the predicted lab. Says nothing about the databases unless all of them
+ * work now. A removal also says what becomes of the node's instances and gateways.
  */
 export function forecastResize(
   lab: VerdictInput & Pick<LabView, 'name'>,
@@ -40,7 +42,8 @@ export function forecastResize(
 ): ResizeForecast {
   const { node } = resize;
   const isWorking = lab.databases.length > 0 && lab.databases.every((one) => getTally(one).state === 'quorum');
-  if (!isWorking) return { ...emptyResizeForecast, node };
+  const workloadEffects = resize.kind === 'add' ? [] : describeWorkloadRemoval(lab.workloads, node);
+  if (!isWorking) return { ...emptyResizeForecast, node, effects: workloadEffects };
   const resized = resizeLab(lab, rules.roles, resize);
   const roles = {
     node,
@@ -49,7 +52,7 @@ export function forecastResize(
       ...(role !== undefined && { role }),
       ...(voters !== undefined && { voters }),
     })),
-    effects: describeEffects(resized, resize),
+    effects: [...workloadEffects, ...describeEffects(resized, resize)],
   };
   if (resized.certainty !== 'exact' && resized.certainty !== 'margin') return roles;
   const { margin, clause: predictedClause } = computeVerdict(resized.lab, /* now */ 0);

@@ -6,6 +6,7 @@ import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { SeverityColour, StripCell } from './strip-cell.ts';
 import type { Forming } from '../model/forming.ts';
+import type { WorkloadsView } from '../model/workloads.ts';
 
 /**
  * A status in the app, with its icon. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a
@@ -18,8 +19,8 @@ export interface Verdict {
   /** E.g. `Can lose any 1 node`. */
   readonly text: string;
   /**
-   * The text as a clause for the middle of a sentence, e.g. `can lose any 1 node`. Only set if the headline says which
-   * nodes can be lost.
+   * Which nodes writes can do without, as a clause for the middle of a sentence, e.g. `can lose any 1 node`. Only set
+   * if that is known. Unlike `text`, it says nothing about instances or their traffic.
    */
   readonly clause?: string;
   /** The second line of the headline. Can be empty. */
@@ -71,6 +72,7 @@ export interface VerdictInput {
   /** Missing in a LabSummary. */
   readonly networks?: readonly Pick<NetworkView, 'name' | 'role' | 'links'>[];
   readonly databases: readonly DatabaseView[];
+  readonly workloads?: WorkloadsView | undefined;
   readonly warnings?: readonly Warning[];
   /** Set while some checks that could lower the margin are still running. */
   readonly unsettled?: true;

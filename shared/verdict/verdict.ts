@@ -1,7 +1,7 @@
 import { listWriteRequirements } from './can-write.ts';
 import type { DatabaseView } from '../model/database.ts';
 import { buildFormingVerdict, adjustForLabState } from './half-formed.ts';
-import { explainUnhealthy } from './health.ts';
+import { describeFailingTraffic, explainUnhealthy } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 import type { SnapshotPause } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
@@ -12,6 +12,7 @@ import { buildStripCell, hasNoReplicas, type SeverityColour } from './strip-cell
 import { buildOutageHeadline } from './outage-headline.ts';
 import { findInterruptionHeadline } from './interruption.ts';
 import { adjustForNodeWork } from './node-work-headline.ts';
+import { adjustForWorkloads } from './workload-headline.ts';
 
 const concealedVerdict: Verdict = {
   ...buildFormingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
@@ -21,7 +22,8 @@ const concealedVerdict: Verdict = {
 /**
  * Computes a lab's verdict (its headline). If something keeps clients from writing now (an *obstacle*), the verdict
  * says why. Otherwise it says which nodes the lab can lose (`expendable`), and how many at once (`margin`). A
- * challenge, a snapshot, an interruption or unfinished checks replace that text.
+ * challenge, a snapshot, an interruption or unfinished checks replace that text, and so do packets of instances that
+ * do not arrive.
  *
  * A verdict's `mark` is its status icon, where `run` means in progress, and `todo` means not known. Its `databaseCells`
  * are the summaries of the databases in the strip.
@@ -52,7 +54,7 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
     healthy: explainUnhealthy(lab, databaseCells, obstacles) === null,
   };
   // Do not promise a margin while checks that could lower it are still running.
-  if (hasPendingChecks === true && verdict.mark === 'ok')
+  if (hasPendingChecks === true && verdict.mark === 'ok' && describeFailingTraffic(lab) === null)
     return adjustForNodeWork(lab, {
       databaseCells,
       healthy: verdict.healthy,
@@ -64,9 +66,11 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
       margin: 0,
     });
   // During a run, what is not known yet is shown as in progress.
-  if (isChanging) return adjustForNodeWork(lab, { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark });
-  // Votes do not reveal an interrupted deploy, or a cluster that the user is still forming by hand.
-  return adjustForNodeWork(lab, adjustForLabState(lab, verdict));
+  // Otherwise, votes do not reveal an interrupted deploy, or a cluster that the user is still forming by hand.
+  const databaseVerdict = isChanging
+    ? { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark }
+    : adjustForLabState(lab, verdict);
+  return adjustForNodeWork(lab, adjustForWorkloads(lab, databaseVerdict));
 }
 
 /** A snapshot pauses the nodes, which is no fault of the lab, so the verdict from before the snapshot is shown. */

@@ -57,6 +57,7 @@ export function buildLabSummary(
       ...toZoneField(lastObservation?.zonesByNodeId.get(node.id) ?? getLabelledZone(node.labels)),
     })),
     databases: lastObservation?.databases ?? [],
+    ...(lastObservation?.workloads && { workloads: lastObservation.workloads }),
     state: stateWithoutObservation === 'unknown' ? (lastObservation?.state ?? 'unknown') : stateWithoutObservation,
     runId,
     ...readLabOwner(listing),

@@ -4,12 +4,14 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { isNodeDisconnected } from './lab-view.ts';
 import { noZone } from '../../../shared/model/zone-layout.ts';
+import type { WorkloadsView } from '../../../shared/model/workloads.ts';
 
 /** The part of a lab's last observation that the list of labs shows. */
 export interface LastSeen {
   readonly state: LabState;
-  /** Missing if a node has changed since the observation. The same goes for `warnings`. */
+  /** Missing if a node has changed since the observation. The same goes for `workloads` and `warnings`. */
   readonly databases?: readonly DatabaseView[];
+  readonly workloads?: WorkloadsView | undefined;
   readonly warnings?: readonly Warning[];
   /** The nodes that the product reports as not being members. */
   readonly nonMemberNodes: readonly string[];
@@ -25,13 +27,14 @@ export interface LastSeen {
  * @param resources the engine's listing that the view was made from
  */
 export function toLastSeen(
-  { state, databases, warnings, saving, nodes }: LabView,
+  { state, databases, workloads, warnings, saving, nodes }: LabView,
   resources: FoundResources,
 ): LastSeen {
   const nonMemberNodes = nodes.filter((node) => node.outside).map(({ name }) => name);
   return {
     state,
     databases,
+    workloads,
     warnings,
     nonMemberNodes,
     zonesByNodeId: new Map(nodes.map(({ id, zone = noZone }) => [id, zone])),

@@ -11,6 +11,7 @@ import { isClientWarning } from '../../../shared/verdict/warning-kinds.ts';
 import { labWords } from '../words.ts';
 import { buildRiskLines, type RiskLine } from './risk-lines.ts';
 import { findRecoveryTimer, type FailoverWait, type RunningTimer } from './running-timer.ts';
+import { describeFailingTraffic } from '../../../shared/verdict/health.ts';
 
 const words = labWords.incident;
 
@@ -87,5 +88,5 @@ function describeWrites(view: LabView, { verdict, title }: CardState, writing: W
       view.warnings.some((one) => one.node === name && isClientWarning(one) && one.recoversFrom === undefined),
     );
   if (refusing.length > 0) return words.cannotWriteThrough(formatNodeList(refusing));
-  return isPossible ? words.acceptsWrites : headline;
+  return isPossible && describeFailingTraffic(view) === null ? words.acceptsWrites : headline;
 }

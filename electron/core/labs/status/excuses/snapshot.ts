@@ -74,7 +74,14 @@ export class SnapshotWatch {
       announce: (shown) => ({
         ...shown,
         warnings: [...(before?.warnings ?? []), ...shown.warnings.filter((one) => !wasThereBefore(one, before))],
-        saving: { before: before && { state: before.state, nodes: before.nodes, databases: before.databases } },
+        saving: {
+          before: before && {
+            state: before.state,
+            nodes: before.nodes,
+            databases: before.databases,
+            ...(before.workloads && { workloads: before.workloads }),
+          },
+        },
       }),
       explains: (warning) => !wasThereBefore(warning, before),
     };
