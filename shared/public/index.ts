@@ -29,3 +29,4 @@ export type * from './snapshot.ts';
 export type * from './streams.ts';
 export type * from './timer.ts';
 export type * from './trace.ts';
+export type * from './workloads.ts';

@@ -6,6 +6,7 @@ import type { NodeEvidence, SkippedCheck } from './evidence.ts';
 import type { Entities, LabConnection, LabState, Logical, Member, Network, Node, Tunnel } from './lab.ts';
 import type { RecipeVersion } from './recipe-folder.ts';
 import type { Forming } from './forming.ts';
+import type { Workloads } from './workloads.ts';
 
 /** The state of a lab at one moment, and what follows from it. */
 export interface Lab {
@@ -79,6 +80,8 @@ export interface Lab {
   };
   /** The product's objects, e.g. instances or resources. Null if the product has no such objects. */
   readonly entities: Entities | null;
+  /** The instances on the nodes, with their uplink and traffic. Missing if the recipe does not observe any. */
+  readonly workloads?: Workloads;
 }
 
 /** A repair that Quorate advises for a lab. */

@@ -25,6 +25,7 @@ import { formatOpenPoints, formatWarnings } from './warning-lines.ts';
 import { formatZones } from './zone-lines.ts';
 import { formatClientNodes } from './client-lines.ts';
 import { formatNextStep } from './forming-lines.ts';
+import { formatWorkloads } from './workload-lines.ts';
 
 /** The headline, the causes and the repairs must fit a classic terminal. */
 const firstScreen = { rows: 24, columns: 80 };
@@ -55,9 +56,9 @@ export async function getLabRecipe(cli: CliContext, { name: lab, request }: LabV
 
 /**
  * Formats the text output of `quorate inspect`. It begins with the headline, the causes of a trouble and its repairs.
- * Then follow the nodes, the client nodes, the zones, the link faults, the databases, the members, the cluster's
- * settings, the product's own objects (`entities`), how to connect to a healthy lab, the other warnings, and the
- * evidence. A section without content is left out.
+ * Then follow the nodes, the client nodes, the instances, the zones, the link faults, the databases, the members, the
+ * cluster's settings, the product's own objects (`entities`), how to connect to a healthy lab, the other warnings, and
+ * the evidence. A section without content is left out.
  */
 export function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
@@ -101,6 +102,7 @@ export function formatInspection(view: LabInspection): string[] {
       ]),
     ]),
     ...(clients.length === 0 ? [] : ['', ...formatClientNodes(clients)]),
+    ...formatWorkloads(view.workloads),
     ...formatZones(view),
     ...(linkFaults.length === 0 ? [] : ['', ...formatLinkFaults(linkFaults)]),
     ...view.databases.flatMap((database) => [
@@ -110,12 +112,18 @@ export function formatInspection(view: LabInspection): string[] {
     ]),
     ...(view.members.length === 0 ? [] : ['', ...formatMembers(view)]),
     ...(view.config === undefined ? [] : ['', ...formatTable([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
-    ...formatEntities(view.entities?.entities ?? []),
+    ...formatEntities((view.entities?.entities ?? []).filter((entity) => !isListedInstance(view, entity))),
     ...(view.verdict.healthy ? (view.connections ?? []).flatMap(formatConnection) : []),
     ...(warnings.details.length === 0 ? [] : ['', ...warnings.details]),
     ...formatEvidence(view.evidence ?? [], view.unchecked),
   ];
 }
+
+/** Whether the table of instances has an entity already. One with a fact that explains its state is kept for that. */
+const isListedInstance = ({ workloads }: LabView, { kind, name, facts }: EntityView): boolean =>
+  kind === 'instance' &&
+  workloads?.instances.some((instance) => instance.name === name) === true &&
+  !facts.some(({ explains }) => explains === true);
 
 const countRows = (lines: readonly string[]): number =>
   lines.reduce((sum, line) => sum + Math.ceil(line.length / firstScreen.columns), 0);

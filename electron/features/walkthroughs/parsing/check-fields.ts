@@ -128,6 +128,7 @@ const distinctiveFields = [
   'databases',
   'logical',
   'entities',
+  'workloads',
   'warnings',
 ];
 

@@ -70,6 +70,9 @@ export const listNouns: Readonly<Record<string, readonly [singular: string, plur
   'nodes.addresses': ['address', 'addresses'],
   networks: ['network', 'networks'],
   'logical.gateways': ['gateway', 'gateways'],
+  'workloads.instances': ['instance', 'instances'],
+  'workloads.uplink.gateways': ['gateway', 'gateways'],
+  'workloads.traffic': ['tested path', 'tested paths'],
 };
 
 /** Returns the singular and plural nouns for the items of a list. A list without its own nouns is called by its key. */
