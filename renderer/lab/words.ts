@@ -15,6 +15,7 @@ import { screenWords } from './words/screen.ts';
 import { sideWords } from './words/side.ts';
 import { testWords } from './words/test.ts';
 import { uploadWords } from './words/upload.ts';
+import { workloadWords } from './words/workloads.ts';
 
 /**
  * Formats the age of a timestamp, e.g. `0.3 s ago`. Returns an empty string for null and for ages below 0.2 s, which
@@ -45,4 +46,5 @@ export const labWords = {
   ...proofWords,
   ...testWords,
   ...uploadWords,
+  ...workloadWords,
 } as const;

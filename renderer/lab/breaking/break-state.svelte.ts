@@ -26,6 +26,7 @@ import type { NodeTasks } from './node-tasks.svelte.ts';
 import { getIsolationOutlook } from './outlook.ts';
 import { buildZoneRows } from './zone-rows.ts';
 import type { DiskTasks, DiskFaultChoice } from './disk-tasks.svelte.ts';
+import { addIsolatedInstances } from './workload-effects.ts';
 
 const words = labWords.break;
 
@@ -222,14 +223,16 @@ export class BreakState {
     const otherNodes = view.nodes.filter(({ name }) => name !== node);
     if (otherNodes.length === 0) return [];
     const isolation = { shape: 'isolate', node } as const;
+    const { outlook, sentences } = addIsolatedInstances(view, [node], getIsolationOutlook(view, node));
     const isolateRow: BreakRow = {
       id: 'isolate',
       title: words.isolate,
       icon: Focus,
-      outlook: getIsolationOutlook(view, node),
+      outlook,
       listDetails: () => [
         words.isolateExplanation,
         ...forecastLinkFaults(view, planPartition(view, isolation).links, 'partition'),
+        ...sentences,
       ],
       run: () => this.linkTasks.openPartitionDialog(isolation),
     };

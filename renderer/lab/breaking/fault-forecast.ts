@@ -17,6 +17,7 @@ import {
 } from './forecast.ts';
 import { getNodeLossOutlook, hasPresentObstacle, listDatabasesLosingLeader } from './outlook.ts';
 import { buildWarningForecast, forecastTakeover, type FaultForecast } from './takeover.ts';
+import { addWorkloadEffects, listWorkloadEffects, type InstanceFate } from './workload-effects.ts';
 
 const words = labWords.break;
 
@@ -31,8 +32,29 @@ export interface NodeFault extends ForecastContext {
   readonly database?: string | undefined;
 }
 
+/** What each fault does to the instances on its nodes. They do not depend on a database's server there. */
+const instanceFates: Readonly<Record<NodeFault['kind'], InstanceFate | null>> = {
+  kill: 'stop',
+  stop: 'stop',
+  restart: 'stop',
+  power: 'stop',
+  wipe: 'erase',
+  pause: 'freeze',
+  cut: 'cut',
+  process: null,
+};
+
 /** Forecasts a fault from the observed state of the lab, and from the reactions that its product is known to have. */
 export function forecastFault(view: LabView, fault: NodeFault): FaultForecast {
+  const fate = isRefusedWipe(view, fault) ? null : instanceFates[fault.kind];
+  const effects = fate === null ? [] : listWorkloadEffects(view, fault.nodes, fate);
+  return addWorkloadEffects(forecastDatabases(view, fault), effects);
+}
+
+const isRefusedWipe = ({ databases }: LabView, { kind, nodes }: NodeFault): boolean =>
+  kind === 'wipe' && databases.some((database) => listWipeLosses(database, nodes).length > 0);
+
+function forecastDatabases(view: LabView, fault: NodeFault): FaultForecast {
   const { kind, nodes } = fault;
   if (kind === 'wipe' && describeUnknownState(view) === null) return forecastWipe(view, fault);
   if (hasPresentObstacle(view))
@@ -138,8 +160,7 @@ function forecastWipe(view: LabView, fault: NodeFault): FaultForecast {
 /** Describes what a node leads and what the fault does, as the text of its confirmation. */
 export function describeFault(view: LabView, fault: NodeFault): string {
   const [node = '', secondNode] = fault.nodes;
-  const isRefused = fault.kind === 'wipe' && view.databases.some((one) => listWipeLosses(one, fault.nodes).length > 0);
-  const namesRoles = secondNode === undefined && !isRefused && describeUnknownState(view) === null;
+  const namesRoles = secondNode === undefined && !isRefusedWipe(view, fault) && describeUnknownState(view) === null;
   const databases = view.databases.filter(({ id }) => fault.kind !== 'process' || id === (fault.database ?? id));
   const led = namesRoles ? listDatabaseLeaders({ ...view, databases }).filter((leader) => leader.node === node) : [];
   const namedDatabases = led.filter(hasElections).map(({ short }) => short);

@@ -31,6 +31,7 @@ import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { listNodeActions, isDisruptiveAction } from './forecast.ts';
 import { buildFaultConfirmation, buildZoneKillConfirmation, formatNodeActionCommands } from './fault-confirmation.ts';
+import { describeWorkloadRemoval } from '../../../shared/verdict/workload-forecast.ts';
 
 const icons: Readonly<Record<NodeAction, LucideIcon>> = {
   stop: Square,
@@ -161,7 +162,7 @@ export class NodeTasks {
     const hasContainer = liveView?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
     const isConfirmed = await this.shell.questions.confirm({
       title: words.replaceQuestion(node),
-      lead: words.replaceExplanation(node),
+      lead: [words.replaceExplanation(node), ...describeWorkloadRemoval(liveView?.workloads, node)].join(' '),
       ...(hasContainer ? { affectedObjects: [[words.removedResourcesLabel, words.container(lab, node)]] } : {}),
       ...(force ? { note: pageWords.resize.forcedRemovalNote(node) } : {}),
       cancelTitle: words.cancel,

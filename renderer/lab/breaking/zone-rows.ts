@@ -12,6 +12,7 @@ import type { BreakRow, BreakRows } from './break-row.ts';
 import { forecastFault } from './fault-forecast.ts';
 import type { NodeTasks } from './node-tasks.svelte.ts';
 import { getZoneIsolationOutlook } from './outlook.ts';
+import { addIsolatedInstances } from './workload-effects.ts';
 
 const words = labWords.break;
 
@@ -34,14 +35,16 @@ export function buildZoneRows(
     run: () => void nodeTasks.killZone({ ...zone, nodes: killableNodes }),
   };
   const isolation: Partition = { shape: 'groups', groups: [[...zone.nodes]] };
+  const isolationForecast = addIsolatedInstances(view, zone.nodes, getZoneIsolationOutlook(view, zone));
   const isolateRow: BreakRow = {
     id: 'isolate',
     title: words.isolate,
     icon: Focus,
-    outlook: getZoneIsolationOutlook(view, zone),
+    outlook: isolationForecast.outlook,
     listDetails: () => [
       words.zone.isolateExplanation,
       ...forecastLinkFaults(view, planPartition(view, isolation).links, 'partition'),
+      ...isolationForecast.sentences,
     ],
     run: () => linkTasks.openPartitionDialog(isolation),
   };

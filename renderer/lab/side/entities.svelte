@@ -5,6 +5,7 @@
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
   import Section from './section.svelte';
+  import { isUplinkHost } from '../../../shared/model/workloads.ts';
 
   /**
    * The side panel's list of entities: the product's objects, such as instances or storage pools. It has three uses:
@@ -21,6 +22,7 @@
 
   const lab = getLab();
   const words = labWords.entities;
+  const nodeCount = $derived(lab.view?.nodes.filter((one) => !isUplinkHost(one)).length);
   const isForOneNode = $derived(node !== undefined);
   const isForWholeLab = $derived(node === undefined && kind === undefined);
   const shownEntities = $derived(
@@ -63,7 +65,7 @@
   {@const state = getState(entity)}
   {@const showsNodes = !isForOneNode && entity.on.length > 0}
   {@const showsFacts = entity.facts.length > 0 && !isCompact}
-  {@const isSameOnAllNodes = entity.on.length === lab.view?.nodes.length && !hasDifferingStates(entity)}
+  {@const isSameOnAllNodes = entity.on.length === nodeCount && !hasDifferingStates(entity)}
   <li class:pending={entity.pending}>
     <span class="line">
       <span class="name">

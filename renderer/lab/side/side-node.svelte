@@ -25,6 +25,8 @@
   import ReplicationLinks from './replication-links.svelte';
   import Section from './section.svelte';
   import TryCommands from './try-commands.svelte';
+  import NodeForecast from './node-forecast.svelte';
+  import { isUplinkHost } from '../../../shared/model/workloads.ts';
 
   /**
    * The side panel for a selected node: its actions, links, replicas, evidence, services, membership, objects and
@@ -83,6 +85,10 @@
 
 <BadLinks node={node.name} />
 
+{#if lab.view?.workloads !== undefined && node.state === 'running' && node.outside !== true}
+  <NodeForecast view={lab.view} node={node.name} />
+{/if}
+
 {#if replicaRows.length > 0}
   <Section title={words.replicas}>
     <Replicas node={node.name} rows={replicaRows} selectedDatabaseId={selectedRow?.database.id} />
@@ -127,9 +133,12 @@
 
 <!--
   Entities are the product's objects. An auxiliary node, such as a load balancer, lists its backends instead of its own
-  objects.
+  objects. The uplink's host has neither.
 -->
-{#if lab.view?.entities && node.auxiliary !== undefined}<Entities inventory={lab.view.entities} kind="backend" />
+{#if lab.view?.entities && node.auxiliary !== undefined && !isUplinkHost(node)}<Entities
+    inventory={lab.view.entities}
+    kind="backend"
+  />
 {:else if lab.view?.entities}<Entities inventory={lab.view.entities} node={node.name} />{/if}
 
 {#if nodeDocuments.length > 0}<Documents

@@ -9,6 +9,8 @@ import type { ClientAbility } from '../../../../shared/verdict/side-forecast.ts'
 import { listObstacles } from '../../../../shared/verdict/write-requirements.ts';
 import { forecastGroupLosses, type GroupForecast } from '../../../../shared/verdict/zones.ts';
 import { canvasWords } from '../words.ts';
+import { listLiveInstances } from '../../../../shared/model/workloads.ts';
+import { labWords } from '../../words.ts';
 
 const words = canvasWords.zones;
 
@@ -52,8 +54,11 @@ export function describeGroupLosses(
     if (!canWriteNow) return { mark: 'todo', text: words.noForecast, reason: words.needsNormalState };
     const certain = obstacles.filter(({ isUncertain }) => isUncertain !== true);
     const obstacle = certain.find(({ database }) => database === drawn.id) ?? certain[0] ?? obstacles[0];
-    if (obstacle === undefined)
-      return { mark: 'ok', text: words.canLose(name), reason: explainSurvival(view, drawn, key, nodes) };
+    if (obstacle === undefined) {
+      const hasInstances = listLiveInstances(view.workloads, nodes).length > 0;
+      const text = hasInstances ? labWords.workloads.zoneInstancesStop(words.canLose(name)) : words.canLose(name);
+      return { mark: 'ok', text, reason: explainSurvival(view, drawn, key, nodes) };
+    }
     const why = obstacle.cause === 'by-hand' ? words.promotionByHand : `${obstacle.why}.`;
     const outvoted = view.databases.find(({ id }) => id === obstacle.database && obstacle.cause === 'no-quorum');
     return {
