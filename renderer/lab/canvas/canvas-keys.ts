@@ -74,7 +74,7 @@ export class CanvasKeys {
     const { lab, callbacks } = this;
     switch (findShortcut('node', event)) {
       case 'neighbour':
-        return this.#focusIfAny(findNearestNode(this.canvas.positions, node, direction));
+        return this.#focusIfAny(findNearestNode(this.canvas.allPositions, node, direction));
       case 'pan':
         callbacks.panBy(...getPanOffset(direction));
         return true;

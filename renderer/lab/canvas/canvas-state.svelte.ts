@@ -25,10 +25,17 @@ import { getLayoutAreas, occupyLines, type OccupiedAreas } from './occupied.ts';
 import { getCentredRect, type WorldPoint, type WorldRect } from './rects.ts';
 import { routeReplicationArrows, type ReplicationArrow } from './replication/arrows.ts';
 import { listDrawnLinks, type DrawnLink } from './replication/drawn-links.ts';
-import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/partition-picture.ts';
+import {
+  findPartitionPicture,
+  omitFullCuts,
+  omitFromPicture,
+  type PartitionPicture,
+} from './sides/partition-picture.ts';
 import { buildNetworkBus, listBusNetworks, selectDrawnTunnels, type NetworkBus } from './wires.ts';
 import { canvasWords } from './words.ts';
 import { listZoneLatencies, type ZoneLatency } from './zones/latencies.ts';
+import { isUplinkHost } from '../../../shared/model/workloads.ts';
+import { placeUplink, type UplinkPicture } from './workloads/uplink.ts';
 
 /** The height of the bar above the nodes, which names the drawn database. */
 export const barHeightPx = 42;
@@ -62,6 +69,11 @@ export class CanvasState {
   /** The link faults that are drawn. Only its `otherFaults`, those that are not part of a partition, get lines. */
   readonly faults: LinkOverview;
   readonly positions: ReadonlyMap<string, WorldPoint>;
+  /** The name of the uplink's host, which is not among `positions`. Null if the lab has none. */
+  readonly uplinkHost: string | null;
+  readonly uplink: UplinkPicture | null;
+  /** The positions with that of the uplink's host. */
+  readonly allPositions: ReadonlyMap<string, WorldPoint>;
   /** What the frames stand for. Hosts are only framed in a lab without zones. */
   readonly groupKey: 'zone' | 'host';
   readonly groups: readonly NodeGroup[];
@@ -88,7 +100,8 @@ export class CanvasState {
   ) {
     this.#customPositions = readStored(storage, lab.name, 'places', positionsSchema) ?? {};
     this.groupKey = $derived(lab.view?.nodes.some(({ zone }) => zone !== undefined) ? 'zone' : 'host');
-    this.groups = $derived(groupNodes(lab.view?.nodes ?? [], this.groupKey));
+    this.groups = $derived(groupNodes(lab.view?.nodes.filter((node) => !isUplinkHost(node)) ?? [], this.groupKey));
+    this.uplinkHost = $derived(lab.view?.nodes.find(isUplinkHost)?.name ?? null);
     this.zoneLatencies = $derived(
       this.groupKey === 'zone' ? listZoneLatencies(this.groups, lab.faults.otherFaults) : [],
     );
@@ -100,7 +113,13 @@ export class CanvasState {
     const depictsPartition = $derived(this.layout.shape === 'ring' || this.layout.sides.length > 0);
     this.partitionPicture = $derived(depictsPartition ? (this.#request.partition ?? null) : null);
     this.positions = $derived(applyCustomPositions(this.layout, this.canMoveNodes ? this.#customPositions : {}));
-    this.nodeForm = $derived(chooseNodeForm(this.layout.nodeSize, this.zoom));
+    this.uplink = $derived(placeUplink(this));
+    this.allPositions = $derived(
+      this.uplink === null || this.uplinkHost === null
+        ? this.positions
+        : new Map([...this.positions, [this.uplinkHost, this.uplink.hostCentre]]),
+    );
+    this.nodeForm = $derived(chooseNodeForm(this.layout.nodeSize, this.zoom, this.layout.addedHeight));
     this.faults = $derived(this.#omitDepictedFaults());
 
     // Each of the following avoids those before it.
@@ -111,9 +130,10 @@ export class CanvasState {
     const withBuses = $derived.by(() => {
       const ports = this.portPills.map(({ centre, size }) => getCentredRect(centre, size));
       const paths = this.buses.flatMap(({ lines, drops }) => [...lines, ...drops.map(({ points }) => points)]);
+      const uplinkPaths = this.uplink?.drops.flatMap(({ parts }) => parts) ?? [];
       return occupyLines(
         getLayoutAreas(this, ports),
-        paths.map((points) => ({ points, label: null })),
+        [...paths, ...uplinkPaths].map((points) => ({ points, label: null })),
       );
     });
     this.drawnLinks = $derived(
@@ -142,12 +162,15 @@ export class CanvasState {
     const { view, layers, faults, recipe } = this.lab;
     if (view === null) return { nodes: [] };
     const request: LayoutRequest = {
-      nodes: view.nodes.map(({ name }) => name),
+      nodes: view.nodes.map(({ name }) => name).filter((name) => name !== this.uplinkHost),
       groups: this.groups,
       hasGapLabels: this.groupKey === 'zone',
-      partition: findPartitionPicture(view, faults),
+      partition: omitFromPicture(findPartitionPicture(view, faults), this.uplinkHost),
       busCount: layers.management ? listBusNetworks(view.networks).length : 0,
     };
+    // The host exists from the start, so the room is there before the first instance is. The chips on the cards replace
+    // the ports and the board, which would show the instances again.
+    if (this.uplinkHost !== null || view.workloads !== undefined) return { ...request, hasUplink: true };
     if (!layers.logical || view.concealed === true) return request;
     if (hasLogicalNetwork(view)) {
       const { switches, routers } = view.logical;

@@ -16,6 +16,7 @@ import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, ty
 import { findNodeWork, nodeWorkPhrases } from '../../../shared/model/node-work.ts';
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
 import { describeCardJoin, type CardJoin } from './join.ts';
+import { buildCardInstances, summariseInstances, type CardInstances } from './workloads/card-instances.ts';
 
 /**
  * The state that a node's card (its box on the canvas) shows. The less obvious ones:
@@ -103,6 +104,8 @@ export interface NodeCardModel {
    * A summary of the product's objects (such as instances) that are specific to this node, or null if there are none.
    */
   readonly entitySummary: NodeEntitySummary | null;
+  /** Null if the lab has no `workloads`. */
+  readonly instances: CardInstances | null;
   readonly footer: string;
   /** The text at the right of the footer: the exit code or the version. */
   readonly footerRight: string;
@@ -297,7 +300,11 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): N
   const isDown = hasExited || state === 'silent' || state === 'paused';
   const lastSeenAt = node.answers.observedAt;
   const lastSeenText = lastSeenAt === null ? '' : `last seen ${formatTimeOfDay(lastSeenAt)}`;
-  const entitySummary = summariseNodeEntities(view.entities, node.name, view.nodes.length);
+  const instances = buildCardInstances(view, node);
+  const entitySummary =
+    instances === null
+      ? summariseNodeEntities(view.entities, node.name, view.nodes.length)
+      : summariseInstances(instances);
   const routes = node.auxiliary === undefined ? [] : listBalancerRoutes(view);
   return {
     name: node.name,
@@ -313,6 +320,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): N
     memberStatus: state === 'working' ? null : findMemberStatus(view, node),
     replicationPosition: findReplicationPosition(view, node),
     entitySummary,
+    instances,
     footer: isDown ? lastSeenText : node.services.join(' · '),
     footerRight: hasExited && node.exitCode !== null ? exitText : formatShortVersion(node),
     label: [

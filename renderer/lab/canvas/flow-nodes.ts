@@ -2,6 +2,7 @@ import type { Node } from '@xyflow/svelte';
 import type { NodeCardModel } from './card.ts';
 import type { BoxSize } from './form.ts';
 import type { WorldPoint } from './rects.ts';
+import { hostSize } from './workloads/uplink.ts';
 
 /** A node of the lab as a node of xyflow, the library that draws the canvas. */
 export type CardNode = Node<{ card: NodeCardModel }>;
@@ -13,6 +14,8 @@ export interface FlowNodeInputs {
   readonly selectedNames: readonly string[];
   /** In the canvas's own units, before zooming. */
   readonly nodeSize: BoxSize;
+  /** The name of the uplink's host, which has its own form and cannot be dragged. */
+  readonly uplinkHost?: string | null;
 }
 
 /**
@@ -20,7 +23,7 @@ export interface FlowNodeInputs {
  * every new object. Nodes that do not run are stacked above the running ones, and selected nodes above all.
  */
 export function buildFlowNodes(
-  { cards, positions, selectedNames, nodeSize }: FlowNodeInputs,
+  { cards, positions, selectedNames, nodeSize, uplinkHost }: FlowNodeInputs,
   previousNodes: readonly CardNode[],
 ): CardNode[] {
   const previousById = new Map(previousNodes.map((node) => [node.id, node]));
@@ -34,6 +37,7 @@ export function buildFlowNodes(
       data: { card },
       width: nodeSize.width,
       height: nodeSize.height,
+      ...(card.name === uplinkHost && { type: 'host', ...hostSize, draggable: false }),
       selected: isSelected,
       zIndex: isSelected ? 3 : unselectedZIndex,
     };

@@ -28,6 +28,8 @@
   import Wires from './wires.svelte';
   import LatencyLabels from './zones/latency-labels.svelte';
   import Zones from './zones/zones.svelte';
+  import UplinkHost from './workloads/uplink-host.svelte';
+  import Uplink from './workloads/uplink.svelte';
 
   /**
    * Draws the Cluster view with xyflow: the nodes, the lines behind them and the labels in front. It handles panning,
@@ -43,7 +45,7 @@
   const lab = getLab();
   const canvas = getCanvas();
   const flow = useSvelteFlow();
-  const nodeTypes = { card: NodeView };
+  const nodeTypes = { card: NodeView, host: UplinkHost };
 
   const writing = getWriting();
 
@@ -56,7 +58,7 @@
   /** Without a frame for each side, there is only room for the client of the largest one. */
   const clients = $derived(writing.liveStatus?.clients.slice(0, Math.max(1, canvas.layout.sides.length)) ?? []);
   const nodeSize = $derived(canvas.layout.nodeSize);
-  const formScale = $derived(getFormScale(canvas.nodeForm, nodeSize));
+  const formScale = $derived(getFormScale(canvas.nodeForm, nodeSize, canvas.layout.addedHeight));
 
   let flowNodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
@@ -70,9 +72,9 @@
   // Rebuilds xyflow's nodes when a card, a position or the selection changes.
   $effect(() => {
     const { cards, selectedNodes: selected } = lab;
-    const { positions } = canvas;
+    const { allPositions: positions, uplinkHost } = canvas;
     flowNodes = buildFlowNodes(
-      { cards, positions, selectedNames: selected, nodeSize },
+      { cards, positions, selectedNames: selected, nodeSize, uplinkHost },
       untrack(() => flowNodes),
     );
   });
@@ -149,7 +151,7 @@
 
   /** Centres the viewport on a node, unless the node is already fully visible. */
   function panToNode(name: string): void {
-    const position = canvas.positions.get(name);
+    const position = canvas.allPositions.get(name);
     if (position === undefined) return;
     const x = position.x * viewport.zoom + viewport.x;
     const y = position.y * viewport.zoom + viewport.y;
@@ -267,6 +269,7 @@
       {#if canvas.partitionPicture?.kind === 'sides'}<Sides />{/if}
       <Zones />
       <Wires />
+      {#if canvas.uplink !== null}<Uplink picture={canvas.uplink} hasHost={canvas.uplinkHost !== null} />{/if}
       <ArrowLines />
       <FaultLines />
       <Tokens />

@@ -18,6 +18,9 @@ export const sizeByForm: Readonly<Record<NodeForm, BoxSize>> = {
   cell: { width: 14, height: 14 },
 };
 
+/** What a lab with instances adds to the height of a card, in CSS pixels: a row of chips, and maybe a footer. */
+export const addedHeights = { card: 32, small: 28, smallWithFooter: 52 };
+
 /** The width to which each form can be squeezed, in CSS pixels. Its height never shrinks. */
 export const minWidthByForm: Readonly<Record<NodeForm, number>> = { card: 264, small: 160, tile: 88, cell: 14 };
 
@@ -35,12 +38,16 @@ export const isCardForm = (form: NodeForm): boolean => form === 'card' || form =
 /**
  * Returns the factor by which a form is scaled to fill a node's box. The box is the same at every zoom, so zooming
  * neither moves a line nor makes the browser lay out the nodes again.
+ * @param addedHeight the part of the box's height that is for instances
  */
-export const getFormScale = (form: NodeForm, box: BoxSize): number =>
-  Math.min(box.width / minWidthByForm[form], box.height / sizeByForm[form].height);
+export const getFormScale = (form: NodeForm, box: BoxSize, addedHeight = 0): number =>
+  Math.min(
+    box.width / minWidthByForm[form],
+    box.height / (sizeByForm[form].height + (isCardForm(form) ? addedHeight : 0)),
+  );
 
 const minTextScale = 0.85;
 
 /** Returns the most detailed form whose text is readable in a node's box at this zoom, where 1 is 100 %. */
-export const chooseNodeForm = (box: BoxSize, zoom: number): NodeForm =>
-  formsByDetail.find((form) => getFormScale(form, box) * zoom >= minTextScale) ?? 'cell';
+export const chooseNodeForm = (box: BoxSize, zoom: number, addedHeight = 0): NodeForm =>
+  formsByDetail.find((form) => getFormScale(form, box, addedHeight) * zoom >= minTextScale) ?? 'cell';

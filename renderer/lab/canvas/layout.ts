@@ -31,6 +31,9 @@ export interface CanvasLayout {
   /** The form of the nodes at a zoom of 100 %. */
   readonly baseForm: NodeForm;
   readonly nodeSize: BoxSize;
+  /** The part of a node's height that is for its instances, one of `addedHeights`. 0 if there is no row for them. */
+  readonly addedHeight: number;
+  /** The uplink's host has no position here. */
   readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The y coordinate of each row's centre, from top to bottom. */
   readonly rowCentresY: readonly number[];
@@ -43,6 +46,8 @@ export interface CanvasLayout {
   readonly portHeight: number;
   /** The area below the nodes for the product's objects or a note. Null if there is none. */
   readonly lowerLayer: WorldRect | null;
+  /** The area below the nodes for the uplink and its host. Null if the lab has none. */
+  readonly uplinkArea: WorldRect | null;
   /** The area that contains everything. It starts at the origin. */
   readonly bounds: WorldRect;
 }

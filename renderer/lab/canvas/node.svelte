@@ -18,11 +18,14 @@
   import NodeRoute from './node-route.svelte';
   import { getReplicaFill, getRoleGlyph } from './role.ts';
   import { words as pageWords } from '../../lib/words.ts';
+  import { addedHeights } from './form.ts';
+  import InstanceChips from './workloads/instance-chips.svelte';
 
   /**
    * One node on the canvas, as xyflow renders it. Its form depends on the zoom and the number of nodes:
    * - `card`: a header, a middle row of fields (roles, routes, status) and a footer.
    * - `small`: a card with shorter texts and no footer.
+   * - In a lab with instances, both have a row of chips, and a small card has a footer if there is room.
    * - `tile`: one line with the icon of one role, and the name.
    * - `cell`: only that icon.
    */
@@ -68,6 +71,9 @@
     ].join('; '),
   );
   const isFullCard = $derived(form === 'card');
+  const hasInstanceRow = $derived(canvas.layout.addedHeight > 0);
+  const hasFooter = $derived(isFullCard || canvas.layout.addedHeight === addedHeights.smallWithFooter);
+  const forecast = $derived(card.join === null ? (card.instances?.forecast ?? null) : null);
   /** Whether the node has crashed, was killed or is gone, as opposed to having been stopped in an orderly way. */
   const isDead = $derived(card.state === 'dead');
   const drawnRole = $derived(card.roles.find(({ databaseId }) => databaseId === lab.drawnDatabase?.id) ?? null);
@@ -96,6 +102,7 @@
 <article
   class={['node', form, card.state, fill, card.join && `join-${card.join.state}`]}
   class:selected
+  class:with-instances={hasInstanceRow}
   data-node={id}
   aria-label={label}
   aria-current={selected ? 'true' : undefined}
@@ -132,8 +139,15 @@
         />{/if}
       {#if card.memberStatus !== null}<NodeMember member={card.memberStatus} hasRoomForFullText={isFullCard} />{/if}
     </div>
-    {#if isFullCard}
-      <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerRight}</span></footer>
+    {#if hasInstanceRow}<InstanceChips
+        isConcealed={lab.view?.concealed === true}
+        chips={card.instances?.chips}
+        isFullSize={isFullCard}
+      />{/if}
+    {#if forecast !== null && hasFooter}
+      <footer><span class="cut" title={forecast.long}>{isFullCard ? forecast.long : forecast.short}</span></footer>
+    {:else if hasFooter}
+      <footer><span class="cut" title={footer}>{footer}</span><span>{isFullCard ? card.footerRight : ''}</span></footer>
     {/if}
   {/if}
 </article>
@@ -196,6 +210,17 @@
     border-bottom: 0;
     border-radius: 0 0 7px 7px;
     overflow: hidden;
+  }
+  .small.with-instances .roles {
+    border-bottom: 1px solid var(--line);
+    border-radius: 0;
+  }
+  .with-instances footer {
+    border-top: 1px solid var(--line);
+  }
+  .small footer {
+    min-height: 24px;
+    padding: 3px 10px 4px;
   }
   .tile {
     flex-direction: row;

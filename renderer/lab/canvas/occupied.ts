@@ -15,10 +15,14 @@ export interface LabelledLine {
   readonly label: WorldRect | null;
 }
 
-/** Returns the areas of the nodes, of their ports, and of the frames' texts. */
+/** Returns the areas of the nodes, of their ports, of the frames' texts, and of the uplink. */
 export const getLayoutAreas = (placed: PlacedNodes, ports: readonly WorldRect[] = []): OccupiedAreas => ({
   nodes: listNodeRects(placed),
-  texts: [...listTextAreas(placed.layout), ...ports],
+  texts: [
+    ...listTextAreas(placed.layout),
+    ...ports,
+    ...(placed.layout.uplinkArea === null ? [] : [placed.layout.uplinkArea]),
+  ],
   lines: [],
 });
 

@@ -47,7 +47,7 @@ export interface RecorderLane extends LaneSubject {
  * its links.
  */
 export function listLaneSubjects(
-  view: Pick<LabView, 'databases' | 'entities' | 'logical'>,
+  view: Pick<LabView, 'databases' | 'entities' | 'logical' | 'workloads'>,
   events: readonly LabEvent[],
 ): readonly LaneSubject[] {
   const { databases, entities, logical } = view;
@@ -59,10 +59,16 @@ export function listLaneSubjects(
       noPrimaryLabel: getRolePhrases({ traits }).noActiveServer,
     })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
-    ...listGatewaySubjects(logical, events),
+    ...nameOnlyGateway(listGatewaySubjects(logical, events), view),
     ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
   ];
 }
+
+/** The name of a router that a product has generated for its instances says nothing, unless it tells two apart. */
+const nameOnlyGateway = (subjects: readonly LaneSubject[], { workloads }: Pick<LabView, 'workloads'>) =>
+  workloads !== undefined && subjects.length === 1
+    ? subjects.map(({ id }) => ({ id, title: labWords.workloads.gatewayLane }))
+    : subjects;
 
 /** Whether any link has had a fault, so that the links get a lane. */
 export const hasLinkLane = (events: readonly LabEvent[]): boolean => events.some(({ type }) => type === 'link');

@@ -12,7 +12,8 @@ import { arrangeInRows } from './rows.ts';
  */
 export function arrangeNodes(request: LayoutRequest, screen: BoxSize): CanvasLayout {
   const { partition = null, groups = [] } = request;
-  const layout = partition?.kind === 'ring' ? arrangeInRing(partition, screen) : findFittingRows(request, screen);
+  const layout =
+    partition?.kind === 'ring' ? arrangeInRing(partition, screen, request.hasUplink) : findFittingRows(request, screen);
   if (layout !== null) return layout;
   if (groups.length > 0) return arrangeNodes({ ...request, groups: [] }, screen);
   if (partition !== null) return arrangeNodes({ ...request, partition: null }, screen);
@@ -23,7 +24,9 @@ function findFittingRows(request: LayoutRequest, screen: BoxSize): CanvasLayout 
   const forms = listAllowedForms(request.nodes.length);
   // Two rows leave each zone more width for its forecast.
   const hasZones = (request.groups?.length ?? 0) > 0;
-  const isPreferred = ({ form, rowCount }: Arrangement) => hasZones && isCardForm(form) && rowCount === 2;
+  // In a single row, each node has a straight line to the uplink.
+  const isPreferred = ({ form, rowCount }: Arrangement) =>
+    request.hasUplink === true ? rowCount === 1 : hasZones && isCardForm(form) && rowCount === 2;
   const findLayout = (variant: LayoutRequest, allowedForms: readonly NodeForm[]) => {
     const arrangements = allowedForms.flatMap((form) => listArrangements(variant, form));
     for (const arrangement of arrangements.sort((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)))) {
@@ -50,7 +53,10 @@ function findFittingRows(request: LayoutRequest, screen: BoxSize): CanvasLayout 
 const maxNodesInTwoRows = 12;
 
 /** Lists the arrangements of one form, best first. */
-function listArrangements({ nodes, groups = [], partition }: LayoutRequest, form: NodeForm): readonly Arrangement[] {
+function listArrangements(
+  { nodes, groups = [], partition, hasUplink }: LayoutRequest,
+  form: NodeForm,
+): readonly Arrangement[] {
   const count = nodes.length;
   const canBeDirect = count <= 3 && groups.length === 0 && !partition && form !== 'cell';
   const direct: Arrangement = { form, rowCount: count === 3 ? 2 : 1, isDirect: true, density: 'roomy' };
@@ -61,10 +67,14 @@ function listArrangements({ nodes, groups = [], partition }: LayoutRequest, form
   const rowCounts = [2, 1, ...(isCardForm(form) && count <= maxNodesInTwoRows ? [] : gridRowCounts)];
   const build = (rowCount: number, density: Arrangement['density']) => ({ form, rowCount, isDirect: false, density });
   // The forecasts of zones are worth more than the details on a card.
-  const allowsTight = !isCardForm(form) || (form === 'small' && groups.length === 0 && count <= 3);
+  const allowsTight =
+    !isCardForm(form) || (form === 'small' && groups.length === 0 && (count <= 3 || hasUplink === true));
+  // What a node's loss would stop is only on a large card, or on a small one with room.
+  const allowsTightRow = form === 'card' && hasUplink === true && groups.length === 0 && !partition;
   return [
     ...(canBeDirect ? [direct] : []),
     ...rowCounts.flatMap((rowCount) => [build(rowCount, 'roomy'), build(rowCount, 'compact')]),
     ...(allowsTight ? rowCounts.map((rowCount) => build(rowCount, 'tight')) : []),
+    ...(allowsTightRow ? [build(1, 'tight')] : []),
   ];
 }

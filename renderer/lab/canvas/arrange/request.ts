@@ -12,6 +12,8 @@ export interface LayoutRequest {
   readonly partition?: PartitionPicture | null;
   /** Whether workload ports are attached to the cards. */
   readonly hasPorts?: boolean;
+  /** Whether the cards have a row for instances, and an uplink lies below them. Its host is not among `nodes`. */
+  readonly hasUplink?: boolean;
   /** The number of networks that are drawn as lines. */
   readonly busCount?: number;
   /** The range of heights of the layer below the nodes, in world units. */

@@ -1,31 +1,38 @@
-import { listAllowedForms, minWidthByForm, sizeByForm, type BoxSize } from '../form.ts';
+import { addedHeights, listAllowedForms, minWidthByForm, sizeByForm, type BoxSize } from '../form.ts';
 import type { CanvasLayout } from '../layout.ts';
 import { getCentredRect, isClearOf, type WorldPoint } from '../rects.ts';
 import type { PartitionPicture } from '../sides/partition-picture.ts';
 import { sideMargin } from './columns.ts';
+import { uplinkHeights } from '../workloads/uplink.ts';
 
 type RingPicture = Extract<PartitionPicture, { kind: 'ring' }>;
 
 const titleHeight = 56;
 
 /** Lays out a ring partition, in the most detailed form that fits. Returns null if none does. */
-export function arrangeInRing(ring: RingPicture, screen: BoxSize): CanvasLayout | null {
+export function arrangeInRing(ring: RingPicture, screen: BoxSize, hasUplink = false): CanvasLayout | null {
+  const bottom = screen.height - (hasUplink ? uplinkHeights.min : 0);
   for (const form of listAllowedForms(ring.members.length + ring.bridgeNodes.length))
     for (const width of [sizeByForm[form].width, minWidthByForm[form]]) {
-      const nodeSize = { width, height: sizeByForm[form].height };
-      const positions = placeOnEllipse(ring, nodeSize, form === 'cell' ? 0 : 16, screen);
+      const addedHeight = hasUplink && (form === 'card' || form === 'small') ? addedHeights[form] : 0;
+      const nodeSize = { width, height: sizeByForm[form].height + addedHeight };
+      const positions = placeOnEllipse(ring, nodeSize, form === 'cell' ? 0 : 16, { ...screen, height: bottom });
       if (positions === null) continue;
       return {
         shape: 'ring',
         baseForm: form,
         nodeSize,
+        addedHeight,
         positions,
         rowCentresY: [],
-        channel: { top: titleHeight, bottom: screen.height },
+        channel: { top: titleHeight, bottom },
         blocks: [],
         sides: [],
         portHeight: 0,
         lowerLayer: null,
+        uplinkArea: hasUplink
+          ? { left: sideMargin, right: screen.width - sideMargin, top: bottom, bottom: screen.height }
+          : null,
         bounds: { left: 0, top: 0, right: screen.width, bottom: screen.height },
       };
     }

@@ -1,7 +1,8 @@
-import { sizeByForm, type BoxSize } from '../form.ts';
+import { addedHeights, isCardForm, sizeByForm, type BoxSize } from '../form.ts';
 import { busPitch, type CanvasLayout } from '../layout.ts';
 import { planColumns, sideMargin } from './columns.ts';
 import type { Arrangement, LayoutRequest } from './request.ts';
+import { uplinkHeights } from '../workloads/uplink.ts';
 
 /** The height of a side's footer, which says what a client can do there and, if there is room, why. */
 export const sideFooterHeights = { roomy: 116, compact: 72, tight: 72 };
@@ -44,16 +45,26 @@ function measureSurroundings(request: LayoutRequest, { form, rowCount, density }
   };
 }
 
+/** Returns the height that a node needs for its instances. */
+function getAddedHeight({ hasUplink }: LayoutRequest, { form, density }: Arrangement): number {
+  if (hasUplink !== true || !isCardForm(form)) return 0;
+  if (form === 'card') return addedHeights.card;
+  return density === 'roomy' ? addedHeights.smallWithFooter : addedHeights.small;
+}
+
 /** Lays out the nodes in one arrangement, spread over the screen. Returns null if it does not fit. */
 export function arrangeInRows(request: LayoutRequest, arrangement: Arrangement, screen: BoxSize): CanvasLayout | null {
   const { form, rowCount, isDirect } = arrangement;
   const { sideFrame, zoneFrame, portHeight, belowZones, above, below } = measureSurroundings(request, arrangement);
-  const nodeHeight = sizeByForm[form].height;
+  const addedHeight = getAddedHeight(request, arrangement);
+  const nodeHeight = sizeByForm[form].height + addedHeight;
+  const uplinkRange = request.hasUplink === true ? uplinkHeights : { min: 0, max: 0 };
   const channelRange = getChannelHeights(arrangement);
   const lowerRange = request.lowerLayerHeight ?? { min: 0, max: 0 };
   const rowGapCount = rowCount > 2 ? rowCount - 1 : 0;
   const rowsHeight = rowCount * nodeHeight + rowGapCount * minRowGap;
-  let spareHeight = screen.height - 2 * verticalMargin - above - below - rowsHeight - channelRange.min - lowerRange.min;
+  const minBandsHeight = channelRange.min + lowerRange.min + uplinkRange.min;
+  let spareHeight = screen.height - 2 * verticalMargin - above - below - rowsHeight - minBandsHeight;
   const columns = spareHeight < 0 ? null : planColumns(request, arrangement, screen.width);
   if (columns === null || Math.max(0, ...columns.places.map(({ row }) => row)) !== rowCount - 1) return null;
 
@@ -62,6 +73,9 @@ export function arrangeInRows(request: LayoutRequest, arrangement: Arrangement, 
     spareHeight -= taken;
     return taken;
   };
+  // A tight channel needs the spare height more, for the labels of broken links.
+  const uplinkShare = arrangement.density === 'tight' ? 0.2 : 0.8;
+  const uplinkHeight = uplinkRange.min + takeSpare(uplinkRange.max - uplinkRange.min, uplinkShare);
   const lowerHeight = lowerRange.min + takeSpare(lowerRange.max - lowerRange.min, 0.5);
   const rowGap = minRowGap + Math.floor(takeSpare(rowGapCount * 24, 0.7) / Math.max(1, rowGapCount));
   const lowerGap = lowerHeight === 0 ? 0 : takeSpare(24, 0.15);
@@ -84,6 +98,7 @@ export function arrangeInRows(request: LayoutRequest, arrangement: Arrangement, 
     shape: isDirect ? 'direct' : 'rows',
     baseForm: form,
     nodeSize: { width: columns.nodeWidth, height: nodeHeight },
+    addedHeight,
     positions: new Map(columns.places.map(({ node, x, row }) => [node, { x, y: rowCentresY[row] ?? 0 }])),
     rowCentresY,
     channel,
@@ -96,6 +111,7 @@ export function arrangeInRows(request: LayoutRequest, arrangement: Arrangement, 
     sides: columns.sides.map((side) => ({ ...side, ...sideFrame, top, bottom })),
     portHeight,
     lowerLayer: lowerHeight === 0 ? null : lowerLayer,
+    uplinkArea: uplinkHeight === 0 ? null : { ...lowerLayer, top: bottom, bottom: bottom + uplinkHeight },
     bounds: { left: 0, top: 0, right: screen.width, bottom: screen.height },
   };
 }

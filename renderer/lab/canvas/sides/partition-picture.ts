@@ -29,6 +29,16 @@ export function findPartitionPicture(view: LabView, faults: LinkOverview): Parti
   return { kind: 'sides', groups: sides.groups, bridgeNodes: listOtherNodes(sides.groups.flat()) };
 }
 
+/** Removes a node that is drawn elsewhere from a picture. Returns null if it was the only node of a side. */
+export function omitFromPicture(picture: PartitionPicture | null, node: string | null): PartitionPicture | null {
+  if (picture === null || node === null) return picture;
+  const omit = (nodes: readonly string[]) => nodes.filter((one) => one !== node);
+  const bridgeNodes = omit(picture.bridgeNodes);
+  if (picture.kind === 'ring') return { ...picture, members: omit(picture.members), bridgeNodes };
+  const groups = picture.groups.map(omit);
+  return groups.some((nodes) => nodes.length === 0) ? null : { ...picture, groups, bridgeNodes };
+}
+
 /**
  * Removes the full cuts from `otherFaults`. The picture of a ring, or of a bridged partition with few cuts, shows the
  * working links instead.
