@@ -22,7 +22,7 @@ test('a gateway moves to the first standby that is not lost too', () => {
 });
 
 test.each(['up', 'cut'] as const)('a removal also loses stopped instances, with voters that are %s', (condition) => {
-  const lab = threeNodeLab([cluster([condition, condition, condition], 1)], { workloads: running });
+  const lab = threeNodeLab([cluster([condition, condition, condition])], { workloads: running });
   const { effects } = forecastResize(lab, { roles: {}, maxNodes: 9 }, { kind: 'remove', node: 'node-2' });
   expect(effects.slice(0, 2)).toEqual([
     'c2 and old are lost with the disk of node-2, unless you move them first.',

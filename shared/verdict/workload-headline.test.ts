@@ -9,7 +9,7 @@ import { computeVerdict } from './verdict.ts';
 
 function cloud(running: WorkloadsView, voters: readonly VoterCondition[] = ['up', 'up', 'up']): VerdictInput {
   const dead = voters.flatMap((one, index) => (one === 'silent' ? `node-${index + 1}` : []));
-  const lab = buildVerdictInput([cluster(voters, 1)], dead);
+  const lab = buildVerdictInput([cluster(voters)], dead);
   const nodes = [...lab.nodes, { name: 'outside', state: 'running', auxiliary: 'uplink' } as const];
   return { ...lab, nodes, workloads: running };
 }
@@ -71,7 +71,7 @@ test('filtered traffic is no fault, nor is the last result of an instance that h
 
 test('the outage of a database says what becomes of the packets', () => {
   const during = (running: WorkloadsView) => judge(cloud(running, ['cut', 'cut', 'cut']));
-  const { text, detail } = judge(buildVerdictInput([cluster(['cut', 'cut', 'cut'], 1)]));
+  const { text, detail } = judge(buildVerdictInput([cluster(['cut', 'cut', 'cut'])]));
   expect([workloads(), failing((_, to) => to === 'outside'), failing(() => true)].map(during)).toMatchObject([
     { mark: 'danger', text, detail: `${detail} · Instances still reach each other` },
     { mark: 'danger', text, detail: `${detail} · c1, c2 and c3 cannot reach outside` },

@@ -64,9 +64,10 @@ test('Break says which instances stop, and where the gateway moves', async ({ pa
   await expect(row('Pause…')).toContainText('c2 freezes');
   await expect(row('Isolate')).toContainText('c2 is cut off');
   await expect(row('Kill database server…')).not.toContainText('c2');
-  for (const _ of ['node-3', 'outside']) await page.keyboard.press('ArrowRight');
+  // The targets are the nodes, the host, and the zones east and west.
+  for (let step = 0; step < 2; step++) await page.keyboard.press('ArrowRight');
   await expect(row('Kill…')).toContainText('instances lose the outside');
-  for (const _ of ['east', 'west']) await page.keyboard.press('ArrowRight');
+  for (let step = 0; step < 2; step++) await page.keyboard.press('ArrowRight');
   await row('Kill…').click();
   await expect(page.getByRole('alertdialog').or(page.getByRole('dialog'))).toContainText(
     'c2 and c3 stop. No node takes over the gateway.',

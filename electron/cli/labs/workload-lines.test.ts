@@ -11,7 +11,7 @@ const running = workloads({
   judge: (from, to) => (from !== 'c1' || to === 'c2' ? 'arrives' : to === 'c3' ? 'filtered' : 'fails'),
 });
 const entity = (kind: string, name: string) => ({ kind, name, state: null, pending: false, on: [], facts: [] });
-const view = threeNodeLab([cluster(['up', 'up', 'up'], 1)], {
+const view = threeNodeLab([cluster(['up', 'up', 'up'])], {
   workloads: running,
   entities: { source: 'test', observedAt: 0, answers: true, entities: [entity('instance', 'c1'), entity('pool', 'p')] },
 });

@@ -35,7 +35,7 @@ import { buildNetworkBus, listBusNetworks, selectDrawnTunnels, type NetworkBus }
 import { canvasWords } from './words.ts';
 import { listZoneLatencies, type ZoneLatency } from './zones/latencies.ts';
 import { isUplinkHost } from '../../../shared/model/workloads.ts';
-import { placeUplink, type UplinkPicture } from './workloads/uplink.ts';
+import { addHostPosition, placeUplink, type UplinkPicture } from './workloads/uplink.ts';
 
 /** The height of the bar above the nodes, which names the drawn database. */
 export const barHeightPx = 42;
@@ -114,11 +114,7 @@ export class CanvasState {
     this.partitionPicture = $derived(depictsPartition ? (this.#request.partition ?? null) : null);
     this.positions = $derived(applyCustomPositions(this.layout, this.canMoveNodes ? this.#customPositions : {}));
     this.uplink = $derived(placeUplink(this));
-    this.allPositions = $derived(
-      this.uplink === null || this.uplinkHost === null
-        ? this.positions
-        : new Map([...this.positions, [this.uplinkHost, this.uplink.hostCentre]]),
-    );
+    this.allPositions = $derived(addHostPosition(this.positions, this.uplinkHost, this.uplink));
     this.nodeForm = $derived(chooseNodeForm(this.layout.nodeSize, this.zoom, this.layout.addedHeight));
     this.faults = $derived(this.#omitDepictedFaults());
 

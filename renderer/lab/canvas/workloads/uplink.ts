@@ -47,6 +47,14 @@ export function placeUplink(placed: PlacedNodes): UplinkPicture | null {
   return { left: area.left, right: area.right, y, hostCentre, drops };
 }
 
+/** Adds the position of the uplink's host, if there is one, to those of the other nodes. */
+export const addHostPosition = (
+  positions: PlacedNodes['positions'],
+  host: string | null,
+  uplink: UplinkPicture | null,
+): PlacedNodes['positions'] =>
+  host === null || uplink === null ? positions : new Map([...positions, [host, uplink.hostCentre]]);
+
 /** Leads straight down from a node or, if another node is in the way, through the gap beside it. */
 function routeDown(centre: WorldPoint, endY: number, { layout, positions }: PlacedNodes) {
   const { left, right, bottom } = getCentredRect(centre, layout.nodeSize);
