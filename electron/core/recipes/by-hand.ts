@@ -48,7 +48,11 @@ export const hasOwnServer = ({ kind, foreign, role }: Replica): boolean =>
 /** Whether a node is a member: the product lists it as one, or, if it has no list, one of the node's servers works. */
 export function hasJoined(view: LabView, node: string): boolean {
   const { members, databases } = view;
-  const replicas = databases.flatMap((database) => database.replicas).filter((replica) => replica.node === node);
+  // A product that assigns the votes of a database keeps its members there, whatever other servers a node has.
+  const deciding = databases.filter(({ traits }) => traits.assignsVotes === true);
+  const replicas = (deciding.length > 0 ? deciding : databases)
+    .flatMap((database) => database.replicas)
+    .filter((replica) => replica.node === node);
   if (hasOwnCluster(view, node)) return false;
   if (members.length === 0) return replicas.some(isWorking);
   return members.some((one) => (one.node ?? one.name) === node && one.role !== pendingMemberRole && !one.joining);

@@ -70,8 +70,9 @@ function buildRemainingSteps(state: FormingState, view: LabView): readonly Step[
       ...(explainFailure && { explainFailure }),
     }),
   );
-  // A clean-up can take the results of the node's earlier steps with it, such as its token.
-  const isRepeated = ({ subject }: GuidedCommands) => attemptedSteps.some((step) => step.subject === subject);
+  // A clean-up takes the node's token with it, but not the results of another product's steps.
+  const isRepeated = ({ subject, readToken }: GuidedCommands) =>
+    readToken !== undefined && attemptedSteps.some((step) => step.subject === subject);
   const leftSteps = plan.guide.filter((step) => openSteps.includes(step) || isRepeated(step));
   const knownValues = listCommands(plan.steps).flatMap(({ capture }) => {
     const value = progress.values.get(capture?.name ?? '');
