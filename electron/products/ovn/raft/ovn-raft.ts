@@ -45,6 +45,7 @@ import { chassisFollowsScript } from '../solutions/common.ts';
 import { ovnRaftSolutions } from '../solutions/raft.ts';
 import { describeOvnAccess } from '../client-access.ts';
 import { formParameter } from '../../../core/recipes/by-hand.ts';
+import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
@@ -120,6 +121,15 @@ const canary: CanarySpec = {
   buildKillServerCommand: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
 
+/** Starts observing OVN as this recipe sets it up. @param request the settings that apply to OVN */
+export const watchOvnRaft = (lab: ObservedLab, request: LabRequest = lab.request): ProductWatch =>
+  watchOvn(lab, {
+    ...ovnSources,
+    clients: describeClients(request),
+    hasWorkloads: readOvnRaftSettings(request).demo,
+    isChassisOnly: (node) => !hasRaftServers(request, node),
+  });
+
 /**
  * The recipe `ovn-raft`: plain OVN with both databases as Raft clusters, set up with the commands in OVN's
  * documentation.
@@ -156,14 +166,5 @@ export const ovnRaft = defineRecipe({
   // The default of `ovsdb-tool create-cluster`.
   listTimers: () => listElectionTimers(1000),
   data: northboundData({ idleMiB: 35 }),
-  observe: observeWith(
-    (lab) =>
-      watchOvn(lab, {
-        ...ovnSources,
-        clients: describeClients(lab.request),
-        hasWorkloads: true,
-        isChassisOnly: (node) => !hasRaftServers(lab.request, node),
-      }),
-    { probesPeers: true },
-  ),
+  observe: observeWith(watchOvnRaft, { probesPeers: true }),
 });
