@@ -2,9 +2,18 @@ import type { Observed } from './observed.ts';
 
 /**
  * The ids of the facts that code looks up. `placement`: why an entity is on its node. `server`: how a load balancer
- * sees a server. `parameters`: the settings with which a manager runs an entity.
+ * sees a server. `parameters`: the settings with which a manager runs an entity. `identifier`: by which other programs
+ * name it.
  */
-export type FactId = 'address' | 'database' | 'clone' | 'constraints' | 'parameters' | 'placement' | 'server';
+export type FactId =
+  | 'address'
+  | 'database'
+  | 'clone'
+  | 'constraints'
+  | 'identifier'
+  | 'parameters'
+  | 'placement'
+  | 'server';
 
 /** A labelled detail about a member, or about an entity: an object of the product, such as an instance. */
 export interface EntityFact {

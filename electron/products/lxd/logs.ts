@@ -23,6 +23,7 @@ export const getLxdLogFile = (kind: LxdDialect['kind']): LogFile => ({
     routinePatterns: [
       "Error reading host's cpuset.cpus",
       'Failed*updat*instance types',
+      'balance: Unable to set cpuset',
       "Couldn't find the CGroup",
       'AppArmor support has been disabled',
       'Instance type not operational',

@@ -12,7 +12,10 @@ export const clusterDefaults = {
   'cluster.images_minimal_replica': '3',
 } as const;
 
-/** The current values of the keys in `clusterDefaults`. */
+/** The key that lists the servers of OVN's Northbound. */
+export const northboundKey = 'network.ovn.northbound_connection';
+
+/** The current values of the keys in `clusterDefaults`, and of `northboundKey` if that is set. */
 export type ClusterConfig = Readonly<Record<keyof typeof clusterDefaults, string>>;
 
 /**
@@ -21,5 +24,6 @@ export type ClusterConfig = Readonly<Record<keyof typeof clusterDefaults, string
  */
 export function readClusterConfig(rows: readonly SqlResultRow[]): ClusterConfig {
   const entries = rows.map((row) => [getCellText(row, 'key'), getCellText(row, 'value')] as const);
-  return { ...clusterDefaults, ...Object.fromEntries(entries.filter(([key]) => Object.hasOwn(clusterDefaults, key))) };
+  const isKnown = ([key]: readonly [string, string]) => key === northboundKey || Object.hasOwn(clusterDefaults, key);
+  return { ...clusterDefaults, ...Object.fromEntries(entries.filter(isKnown)) };
 }

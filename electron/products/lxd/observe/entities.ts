@@ -1,6 +1,6 @@
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { EntityView, EntityFact } from '../../../../shared/model/entity.ts';
 import { globalStatementNames, type GlobalStatementName } from './global-query.ts';
 import { getCellText, type SqlResultRow } from './sql-results.ts';
 
@@ -46,7 +46,14 @@ export function buildLxdEntities(
       command: formatShowCommand(row, 'info', getName(row)),
       name: appendProject(row, getCellText(row, 'name')),
       state: statuses[getQualifiedName(row)] ?? null,
-      facts: [fact('Type', getCodeName('instance', row['type']))],
+      facts: [
+        fact('Type', getCodeName('instance', row['type'])),
+        ...identify('UUID', row['uuid'], {
+          name: getName(row),
+          project: getCellText(row, 'project'),
+          interfaces: String(row['interfaces'] ?? ''),
+        }),
+      ],
     })),
     ...groupIntoEntities(rows.pools, getName, (row) => ({
       kind: 'storage pool',
@@ -60,7 +67,10 @@ export function buildLxdEntities(
       command: formatShowCommand(row, 'network', 'show', getName(row)),
       name: appendProject(row, getName(row)),
       state: getCodeName('state', row['state']),
-      facts: [fact('Type', getCodeName('network', row['type']))],
+      facts: [
+        fact('Type', getCodeName('network', row['type'])),
+        ...identify('ID', row['id'], { type: getCodeName('network', row['type']) }),
+      ],
     })),
     ...groupIntoEntities(rows.images, getImageKey, (row) => ({
       kind: 'image',
@@ -104,6 +114,13 @@ const getVolumeKey = (row: SqlResultRow) => `${getCellText(row, 'pool')} ${getQu
 const getName = (row: SqlResultRow) => getCellText(row, 'name');
 const getShortFingerprint = (row: SqlResultRow) => getCellText(row, 'fingerprint').slice(0, 12);
 const fact = (label: string, value: string) => ({ label, value });
+
+/** Returns the fact by which other programs name an entity, such as OVN's rows. Empty if the row has no such value. */
+const identify = (
+  label: string,
+  value: SqlResultRow[string] | undefined,
+  parts: Readonly<Record<string, string>>,
+): readonly EntityFact[] => (value == null ? [] : [{ id: 'identifier', label, value: String(value), parts }]);
 
 /** Appends the project to a name, unless it is the default project. */
 function appendProject(row: SqlResultRow, name: string): string {
