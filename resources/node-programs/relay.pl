@@ -18,7 +18,7 @@
 #                           the same as that user. Root in a node may not read the files of others.
 #   folder:PATH             a line each for its free bytes, its free inodes (empty if they are not counted), and why it cannot be
 #                           written (empty if it can); then the names in it.
-#   ping:DEVICE:ADDRESS     the output of "ping".
+#   ping:DEVICE:ADDRESS     the output of "ping". DEVICE can also be the name of a network namespace.
 #   sockets:PIDFILE         a line "LOCAL REMOTE STATE", as in /proc/net/tcp, for each TCP socket of the process in that pid file.
 #   programs:               a line "P PID UID NAME ARGUMENTS" for each process, the last two in hexadecimal; and a line
 #                           "L ADDRESS:PORT UID PID" for each listening TCP socket. Its PID is missing if the kernel does not tell.
@@ -335,7 +335,7 @@ sub try_to_open {
   my $handle =
       $path =~ /^tcp:([0-9.]+):([0-9]+)$/ ? connect_to_self($1, $2)
     : $path =~ /^peer:/                   ? connect_by_socat($id, $path)
-    : $path =~ /^ping:(\w[\w.-]*):([0-9.]+)$/ ? start_command($id, 'ping', '-n', '-O', '-i', '0.2', '-I', $1, $2)
+    : $path =~ /^ping:(\w[\w.-]*):([0-9.]+)$/ ? start_command($id, -e "/run/netns/$1" ? ('nsenter', "--net=/run/netns/$1", 'ping') : ('ping', '-I', $1), '-n', '-O', '-i', '0.2', $2)
     : $path =~ /^(file|tail):(.*)$/s      ? open_file($2, $1 eq 'tail')
     : $path =~ /^(file|tail)-as:(\w+):(.*)$/s ? open_file_as($2, $3, $1 eq 'tail')
     : $path =~ /^private:(.*)$/s          ? open_private($1)

@@ -24,7 +24,10 @@ export interface DrillWorkloads {
   listFailoverResources(view: LabView, brokenNode: string): readonly FailoverResource[];
 }
 
-/** Two logical ports on two surviving nodes. The pings are sent from the network interface named `from.port`. */
+/**
+ * Two logical ports on two surviving nodes. The pings are sent from the network interface or namespace named
+ * `from.port`.
+ */
 export interface PingEndpoints {
   readonly from: { readonly port: string; readonly node: string };
   readonly to: { readonly port: string; readonly address: string };
