@@ -60,6 +60,7 @@ it('serves Home before an engine is found, and reports changes of its health', a
     { kind: 'ovn-pacemaker', image: 'unknown', defaultNodes: 3 },
     { kind: 'lxd', image: 'unknown', defaultNodes: 3 },
     { kind: 'incus', image: 'unknown', defaultNodes: 3 },
+    { kind: 'incus-ovn', image: 'unknown', defaultNodes: 3 },
     { kind: 'postgres', image: 'unknown', defaultNodes: 3 },
     { kind: 'openattic', image: 'unknown', defaultNodes: 2 },
   ]);

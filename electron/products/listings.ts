@@ -15,6 +15,7 @@ const listings: ReadonlyMap<string, RecipeListing> = new Map([
   ['valkey', { group: 'databases', line: 'A fork of Redis that fails over by itself' }],
   ['lxd', { group: 'machines', line: 'Containers and VMs on many hosts' }],
   ['incus', { group: 'machines', line: 'The community fork of LXD' }],
+  ['incus-ovn', { group: 'machines', line: 'A small cloud, with running instances' }],
   ['openattic', { group: 'machines', line: 'Storage hosts that share one database' }],
 ]);
 

@@ -38,6 +38,7 @@ const imagesByRecipe = {
   'ovn-pacemaker': 'pacemaker haproxy',
   lxd: 'lxd',
   incus: 'incus',
+  'incus-ovn': 'ovn incus-ovn uplink-host',
   postgres: 'postgres',
   openattic: 'openattic',
   etcd: 'etcd',
@@ -93,6 +94,7 @@ export const longParts = [
   {
     name: 'operations',
     files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
+      engine/recipe-incus-ovn
       engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/operations-killed engine/prove
       engine/node-base-others engine/run-example endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
   },
@@ -125,7 +127,7 @@ export const parts = [
   {
     name: 'lxd',
     files: 'engine/recipe-lxd-* engine/recipe-incus* engine/lxd-* engine/incus-actions engine/observe-lxd*',
-    images: 'lxd incus lxd-next incus-next',
+    images: 'lxd incus lxd-next incus-next ovn incus-ovn uplink-host',
   },
   {
     name: 'postgres',
@@ -225,7 +227,7 @@ export const parts = [
     files: 'endurance/challenges-ovn-* endurance/challenges-microovn',
     images: 'ovn microovn ovn-active-backup pacemaker',
   },
-  { name: 'challenges-lxd', files: 'endurance/challenges-lxd endurance/challenges-incus', images: 'lxd incus' },
+  { name: 'challenges-lxd', files: 'endurance/challenges-lxd endurance/challenges-incus*', images: 'lxd incus' },
   { name: 'challenges-databases', files: 'endurance/challenges-*', images: 'postgres openattic etcd patroni valkey' },
   { name: 'careless', files: 'endurance/careless' },
   // Each of these two runs alone: one compares the images of the whole engine, and the other keeps both processors
@@ -239,7 +241,8 @@ export const parts = [
     name: 'backend',
     files: '*',
     // The images are built beforehand, because an exported deploy script cannot build its image.
-    images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey',
+    images: `ovn microovn ovn-active-backup pacemaker haproxy lxd incus incus-ovn uplink-host postgres openattic etcd
+      patroni valkey`,
     packages: `${podman} ${keyring}`,
   },
 ];

@@ -13,6 +13,7 @@ const recipes = [
   'ovn-pacemaker',
   'lxd',
   'incus',
+  'incus-ovn',
   'postgres',
   'openattic',
   'etcd',

@@ -95,7 +95,9 @@ async function pingAll(nodes: readonly string[], exec: NodeExec): Promise<void> 
  */
 export function expectTunnels({ request, networks, nodes }: LabView, exec: NodeExec): Promise<void> {
   const { demo, form } = request.settings;
-  const hasWorkloads = demo === true && form !== false && networks.some(({ role }) => role === 'underlay');
+  // The demo of a lab with an uplink is made of instances, whose packets are part of its health.
+  const hasDemoPorts = demo === true && nodes.every(({ auxiliary }) => auxiliary !== 'uplink');
+  const hasWorkloads = hasDemoPorts && form !== false && networks.some(({ role }) => role === 'underlay');
   const up = nodes.filter(({ state, cut, auxiliary }) => state === 'running' && !cut && auxiliary === undefined);
   return expectWorkloads(hasWorkloads ? up.map(({ name }) => name) : [], exec);
 }

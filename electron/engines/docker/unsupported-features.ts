@@ -136,8 +136,8 @@ function listRootlessProblems({ engineTitle, rootless }: ContainerEngineSetup): 
   return [
     {
       missingAbilities: ['containers'],
-      message: `Rootless ${engineTitle} cannot run instances inside nodes (instances=true).`,
-      why: 'Instances need loop devices and user ids that only root can give them. Clusters without instances work.',
+      message: `Rootless ${engineTitle} cannot run instances inside nodes.`,
+      why: 'Instances need loop devices and user ids that only root can give them. Labs without running instances work.',
       fix: '',
     },
   ];

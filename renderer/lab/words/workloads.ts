@@ -36,7 +36,7 @@ export const workloadWords = {
     gatewayLane: 'Gateway',
     uplink: {
       title: 'Uplink',
-      hostLabel: "the uplink's host",
+      hostLabel: 'on the uplink',
       active: { long: 'Active gateway', short: 'Active gateway', tiny: 'Active' },
       activeFor: (networks: string) => ({ long: 'Active gateway', short: `Active: ${networks}`, tiny: networks }),
       standby: (index: number) => ({ long: 'Standby gateway', short: `Standby ${index + 1}`, tiny: formatRank(index) }),

@@ -8,6 +8,14 @@ export const formerLinksByHeading: Readonly<Record<string, readonly string[]>> =
   '../README.md#recipes': ['../README.md#six-kinds-of-cluster'],
   '../README.md#manual': ['../README.md#guides', '../README.md#features'],
   '../README.md#limits-and-figures': ['../README.md#limits', '../README.md#figures'],
+  'reference/warnings.md#microovn-ovn-raft-ovn-active-backup-ovn-pacemaker-incus-ovn': [
+    'reference/warnings.md#microovn-ovn-raft-ovn-active-backup-ovn-pacemaker',
+  ],
+  'reference/warnings.md#microovn-ovn-raft-incus-ovn': ['reference/warnings.md#microovn-ovn-raft'],
+  'reference/warnings.md#microovn-ovn-raft-ovn-pacemaker-incus-ovn': [
+    'reference/warnings.md#microovn-ovn-raft-ovn-pacemaker',
+  ],
+  'reference/warnings.md#lxd-incus-incus-ovn': ['reference/warnings.md#lxd-incus'],
   'app.md#the-app': ['app.md#a-tour-of-the-screen'],
   'app.md#deploy-a-lab': ['app.md#home', 'app.md#a-deploy'],
   'app.md#read-a-lab': [

@@ -26,6 +26,7 @@ export const buildSamplePlanInput = (
   request: buildSampleRequest(recipe, settings),
   subnets,
   image: 'tag',
+  otherImages: new Map(recipes.get(recipe)?.auxiliaryImages?.map((folder) => [folder, 'other-tag'])),
   ...state,
 });
 

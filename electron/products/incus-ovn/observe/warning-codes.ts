@@ -1,0 +1,14 @@
+import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
+
+/** The warnings about what lies between Incus and OVN. */
+export const cloudWarnings: WarningCodes = {
+  'network/missing': 'Incus has a network or a running instance whose objects are not in the Northbound.',
+  'network/no-gateway': 'No running chassis can be the gateway of a network.',
+  'network/no-nat': 'The router of a network does not translate addresses, and the uplink has no route back.',
+  'network/northbound': "Incus's list of Northbound servers lacks some of them.",
+  'traffic/filtered': 'Packets of an instance do not arrive, and an ACL applies to them.',
+  'traffic/lost': 'Packets between instances, or to the host on the uplink, do not arrive.',
+  'traffic/mtu': "Small packets of an instance arrive, but those of the size of its interface's MTU do not.",
+  'traffic/no-address': 'A running instance has a port in an OVN network, but no address.',
+  'uplink/unplugged': "A node's interface to the uplink is down or in no bridge, or OVN does not know that bridge.",
+};

@@ -1,0 +1,3 @@
+import { defineRecipeCaseTests } from '../troubles/live-cases.ts';
+
+defineRecipeCaseTests('incus-ovn');

@@ -1,0 +1,3 @@
+import { playChallenges } from './play-challenges.ts';
+
+playChallenges('incus-ovn');
