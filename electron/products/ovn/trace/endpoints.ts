@@ -92,12 +92,16 @@ function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: str
     subnets.some((subnet) => subnetContains(subnet, address));
   // An address in the subnet of a switch can only enter through that switch's own localnet port. If the switch has
   // none, the list is empty, because the address is then more likely a typo than a host outside.
-  if (network.switches.some((logicalSwitch) => isInSwitchSubnet(logicalSwitch, from)))
-    return localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, from));
   const hasRouterThatTranslatesDestination = (logicalSwitch: LogicalSwitch) =>
     listConnectedRouterPorts(ports, logicalSwitch).some(({ owner }) =>
       listVirtualAddresses(network, owner).some((virtualAddress) => isSameAddress(virtualAddress, to)),
     );
+  if (network.switches.some((logicalSwitch) => isInSwitchSubnet(logicalSwitch, from))) {
+    // Several switches can lead to one physical network, each for its own router.
+    const inSubnet = localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, from));
+    const translating = inSubnet.filter(({ owner }) => hasRouterThatTranslatesDestination(owner));
+    return translating.length > 0 ? translating : inSubnet;
+  }
   // Otherwise try, in this order: the switches with the destination's subnet, the only localnet port, and the switches
   // whose router translates the destination.
   const onDestinationSubnet = localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, to));

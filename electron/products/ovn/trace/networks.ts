@@ -22,6 +22,7 @@ import { describeSizeLimit } from './chassis.ts';
 import { describeUnsentPacket, describeSentPacket } from './sent-packet.ts';
 import { buildInitialTraceArgs, type OvnTrace } from './simulate.ts';
 import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.ts';
+import { findDoubtBeyondOvn } from './beyond-ovn.ts';
 
 /** The timeouts for observing the databases, and for a program that reads the whole Southbound. */
 const timeoutsMs = { observe: 10_000, command: 60_000 };
@@ -97,7 +98,13 @@ export class Networks {
     // work: a large Southbound is unresponsive while ovn-trace reads it, and open observers would then load the whole
     // database again from another server.
     const labState = await this.#observe(lab, onlyRules ? { isLastView: true } : { waitsForWarnings: true });
-    const probe = buildTraceProbe(labState.network, input);
+    const { host } = labState.view.workloads?.uplink ?? {};
+    const resolveHost = (end: string) => (end === host?.node ? host.address : end);
+    const probe = buildTraceProbe(labState.network, {
+      ...input,
+      from: resolveHost(input.from),
+      to: resolveHost(input.to),
+    });
     let { traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
@@ -118,6 +125,9 @@ export class Networks {
       simulatedTrace = { ...simulatedTrace, verdict: 'unknown', headline };
       if (sent?.arrived === true) sent = { ...sent, text: `${sent.text} It was a small one.` };
     }
+    const doubt = findDoubtBeyondOvn(labState, probe, simulatedTrace.hops, onlyRules);
+    if (doubt !== null && simulatedTrace.verdict === 'works')
+      simulatedTrace = { ...simulatedTrace, verdict: 'unknown', headline: `${simulatedTrace.headline}, but ${doubt}` };
     const { protocol, port, source, destination } = probe;
     return {
       from: probe.sender.port.name,
@@ -207,16 +217,25 @@ export class Networks {
   ): Promise<PacketArrival | { unsentReason: string }> {
     const { boundTo, type } = probe.sender.port;
     const name = getRowTitle(probe.sender.port);
-    if (type === 'localnet') return { unsentReason: 'the packet comes from outside the lab' };
-    const from = labState.runningNodes.find(({ node }) => node === boundTo?.node);
-    if (from === undefined) return { unsentReason: `${name} is not on a running node` };
+    const { host } = labState.view.workloads?.uplink ?? {};
+    const senderHost = type === 'localnet' && probe.source === host?.address ? host : null;
+    if (type === 'localnet' && senderHost === null) return { unsentReason: 'the packet comes from outside the lab' };
+    const from = labState.runningNodes.find(({ node }) => node === (senderHost ?? boundTo)?.node);
+    if (from === undefined)
+      return { unsentReason: senderHost ? `${senderHost.node} is not running` : `${name} is not on a running node` };
     // A real frame needs the true MAC address of its next hop. For a host that OVN does not know, the probe has only a
     // guess.
     if ('missingReason' in probe.nextHop)
       return { unsentReason: `${name} would not find the MAC address of the next hop` };
     if (probe.nextHop.isGuessed) return { unsentReason: `the MAC address of ${probe.destination} is not known` };
     const capturePoints = listCapturePoints(labState.network, probe, hops, labState.runningNodes);
-    return sendPacket(this.dependencies.engine, { probe, nextMac: probe.nextHop.mac, from }, capturePoints, signal);
+    const packet = {
+      probe,
+      nextMac: probe.nextHop.mac,
+      from,
+      ...(senderHost && { via: { address: senderHost.address } }),
+    };
+    return sendPacket(this.dependencies.engine, packet, capturePoints, signal);
   }
 
   /**

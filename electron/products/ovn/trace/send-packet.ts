@@ -37,18 +37,23 @@ const toBigEndian16 = (value: number) => [value >> 8, value & 0xff];
 const getMacBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));
 
 /**
- * Sends a real packet from the interface of a workload, and waits for it at several capture points. It starts the
- * captures, sends a frame with a random marker, and resolves as soon as one capture sees that marker. If none has by
- * the end of sending, the packet is `lost`.
+ * Sends a real packet from the interface of a workload, or else from `via`, and waits for it at several capture points.
+ * It starts the captures, sends a frame with a random marker, and resolves as soon as one capture sees that marker. If
+ * none has by the end of sending, the packet is `lost`.
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function sendPacket(
   engine: CommandRunner,
-  packet: { readonly probe: TraceProbe; readonly nextMac: string; readonly from: FoundNode },
+  packet: {
+    readonly probe: TraceProbe;
+    readonly nextMac: string;
+    readonly from: FoundNode;
+    readonly via?: InterfaceSelector;
+  },
   capturePoints: readonly PacketCapturePoint[],
   cancelSignal: AbortSignal,
 ): Promise<PacketArrival> {
-  const { probe, nextMac, from: sender } = packet;
+  const { probe, nextMac, from: sender, via = { port: probe.sender.port.name } } = packet;
   const markerBytes = randomBytes(4);
   const frame = buildFrame(probe, nextMac, [...markerBytes]);
   const marker = { bytes: markerBytes, offset: frame.lastIndexOf(markerBytes) };
@@ -61,7 +66,7 @@ export async function sendPacket(
     );
     const captures = captureAttempts.filter((capture) => capture !== null);
     if (captures.length === 0) return 'no-post';
-    const command = buildSendFrameArgv({ port: probe.sender.port.name }, frame, sendCount);
+    const command = buildSendFrameArgv(via, frame, sendCount);
     const resultAfterSending = engine
       .exec(sender.id, command, { timeoutMs, signal })
       .then(async (result): Promise<PacketArrival> => {
