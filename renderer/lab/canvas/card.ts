@@ -337,5 +337,12 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): N
 
 /** Returns the version for a card's footer, which has no room for one per program. The side panel lists them all. */
 function formatShortVersion(node: NodeView): string {
-  return new Set(Object.values(node.versions ?? {})).size > 1 ? 'mixed versions' : formatNodeVersions(node);
+  const entries = Object.entries(node.versions ?? {});
+  if (new Set(entries.map(([, version]) => version)).size <= 1) return formatNodeVersions(node);
+  // The programs of one product begin with its name. Two products need not have the same version.
+  const getProduct = (program: string) => program.split('-')[0];
+  const isMixed = entries.some(([a, one]) =>
+    entries.some(([b, other]) => getProduct(a) === getProduct(b) && one !== other),
+  );
+  return isMixed ? 'mixed versions' : (entries[0]?.join(' ') ?? '');
 }
