@@ -15,7 +15,10 @@ export const walkthroughCourse: readonly { readonly title: string; readonly name
     title: 'OVN: keep its databases available',
     names: ['ovn-leaders', 'watch-an-election', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
   },
-  { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
+  {
+    title: 'LXD and Incus: run a cluster, and recover it',
+    names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum', 'incus-on-ovn'],
+  },
   {
     title: 'PostgreSQL: replicate and fail over',
     names: ['postgres-failover', 'split-brain', 'shared-database', 'patroni-without-etcd'],
