@@ -33,6 +33,8 @@ const recipeBudgets: readonly RecipeBudget[] = [
   { recipe: 'ovn-raft', memory: 120, idle: 3, watched: 1, watching: 5 },
   { recipe: 'lxd', ...small, watched: 1, watching: 5 },
   { recipe: 'incus', ...small },
+  // Each node runs both products and one instance.
+  { recipe: 'incus-ovn', image: 650, memory: 150, idle: 6 },
   { recipe: 'ovn-active-backup', ...small, watched: 1 },
   // These nodes may be larger: 650 MB, and 300 MB (286 MiB) of memory with pcsd. Corosync, Pacemaker and pcsd
   // are never completely idle.

@@ -32,6 +32,7 @@ import { benchRun } from './bench-run.ts';
 import { benchTenfold } from './bench-tenfold.ts';
 import type { Result } from './measure.ts';
 import { benchLogMemory } from './bench-log-memory.ts';
+import { benchIncusOvn } from './bench-incus-ovn.ts';
 
 /** Parts that share their set-up. `run` gets the names of all parts that were chosen. */
 export interface Parts {
@@ -54,6 +55,7 @@ export const allParts: readonly Parts[] = [
   { names: ['leader'], run: benchLeader },
   { names: ['page'], run: benchStart },
   { names: ['deploy-lxd', 'deploy-lxd-7'], run: benchLxd },
+  { names: ['deploy-incus-ovn'], run: benchIncusOvn },
   { names: ['deploy-ovn-active-backup'], run: benchActiveBackup },
   { names: ['deploy-ovn-pacemaker'], run: benchPacemaker },
   { names: ['snapshot', 'restore'], run: benchSnapshots },

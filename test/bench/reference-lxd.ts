@@ -89,7 +89,7 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
 }
 
 /** Runs a shell script on a node and returns its output. @throws with its stderr if it fails */
-async function run(container: Docker.Container, script: string, ...words: readonly string[]): Promise<string> {
+export async function run(container: Docker.Container, script: string, ...words: readonly string[]): Promise<string> {
   const exec = await container.exec({
     Cmd: ['sh', '-c', script, 'sh', ...words],
     AttachStdout: true,
