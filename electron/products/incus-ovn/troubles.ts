@@ -104,6 +104,11 @@ const ownTroubles: readonly Trouble[] = [
           why: `The packets arrive with the addresses of the instances, to which ${uplink.host.node} has no route.`,
           run: 'incus network set default ipv4.nat=true',
         },
+        {
+          on: 'leader',
+          why: 'An instance that has started without NAT keeps its own address until it is restarted.',
+          run: 'incus restart -f c1 c2 c3',
+        },
       ],
     },
     leavesNoTrace: true,

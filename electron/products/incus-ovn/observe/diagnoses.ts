@@ -45,6 +45,8 @@ export function listCloudDiagnoses(facts: CloudFacts, hasPersisted: HasPersisted
 const typing = (lab: string, title: string, command: string, node?: string) =>
   advise(lab, title, { do: 'type', command, ...(node !== undefined && { node }) });
 
+const formatRestart = ({ args }: CloudInstance) => formatShellLine(['incus', 'restart', ...args]);
+
 /** Incus reads the list once, and does not learn of other servers from the cluster. */
 function checkNorthboundList({ lab, observations, cloud }: CloudFacts): readonly Warning[] {
   const database = observations.databases.find(({ id }) => id === 'nb');
@@ -100,7 +102,7 @@ function checkObjects(
   const describe = (instances: readonly CloudInstance[], place: string): readonly Warning[] => {
     if (instances.length === 0) return [];
     const names = instances.map(({ view }) => view.name);
-    const restarts = instances.map(({ args }) => formatShellLine(['incus', 'restart', ...args]));
+    const restarts = instances.map(formatRestart);
     return [
       {
         code: 'network/missing',
@@ -169,20 +171,32 @@ function checkGateway({ lab, uplinkBridges }: CloudFacts, network: CloudNetwork)
 }
 
 function checkNat({ lab, failingPaths }: CloudFacts, { router, entity: { name } }: CloudNetwork): readonly Warning[] {
-  const isCutOff = failingPaths.some(({ source, target }) => target === null && source.view.network === name);
-  if (!isCutOff || router === undefined || router.nat.some(({ type }) => type === 'snat')) return [];
-  return [
-    {
-      code: 'network/no-nat',
-      message: `The router of ${name} does not translate addresses, and ${uplink.host.node} has no route back to that network.`,
-      subjects: [name],
-      ...typing(
-        lab,
-        `Add that route on ${uplink.host.node}, or turn NAT on`,
-        `incus network set ${name} ipv4.nat=true`,
-      ),
-    },
+  const cutOff = failingPaths.filter(({ source, target }) => target === null && source.view.network === name);
+  if (cutOff.length === 0 || router === undefined) return [];
+  const { node: host } = uplink.host;
+  // An instance that starts while NAT is off gets a rule that keeps its address. It stays until the instance stops.
+  const exempt = cutOff
+    .map(({ source }) => source)
+    .filter(({ view }) =>
+      router.nat.some((rule) => rule.logicalIp === view.address && rule.externalIp === view.address),
+    );
+  const names = formatList(exempt.map(({ view }) => view.name));
+  const restarts = exempt.map(formatRestart);
+  const warn = (message: string, title: string, lines: readonly string[]): readonly Warning[] => [
+    { code: 'network/no-nat', message, subjects: [name], ...typing(lab, title, lines.join(' && ')) },
   ];
+  if (!router.nat.some(({ type }) => type === 'snat'))
+    return warn(
+      `The router of ${name} does not translate addresses, and ${host} has no route back to that network.`,
+      `Add that route on ${host}, or turn NAT on`,
+      [`incus network set ${name} ipv4.nat=true`, ...restarts],
+    );
+  if (exempt.length === 0) return [];
+  return warn(
+    `${names} started while ${name} had no NAT, and ${host} has no route back to that network.`,
+    `Restart ${names}`,
+    restarts,
+  );
 }
 
 /** Finds the warning that explains why a ping fails, among those of OVN and the diagnoses above. */

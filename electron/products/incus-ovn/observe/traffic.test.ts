@@ -5,7 +5,7 @@ import type { FoundNode } from '../../../engines/found-resources.ts';
 import { uplink } from '../uplink.ts';
 import { createAliasFinder } from './aliases.ts';
 import type { CloudState } from './cloud-state.ts';
-import { findTrafficCause } from './diagnoses.ts';
+import { findTrafficCause, listCloudDiagnoses } from './diagnoses.ts';
 import type { PathOutcome } from './traffic-source.ts';
 import { judgeTraffic, listExpectedPaths, type ExpectedPath } from './traffic.ts';
 
@@ -96,4 +96,26 @@ it.for([
   ['incus-net21-ls-int', undefined],
 ] as const)('calls the row %s %s', ([name, alias]) => {
   expect(createAliasFinder(cloud.networks, cloud.instances)(name)).toBe(alias);
+});
+
+it.each([
+  ['is off', [], 'incus network set default ipv4.nat=true'],
+  ['is off, and was when c2 started', ['own'], 'incus network set default ipv4.nat=true && incus restart c2'],
+  ['was off when c2 started', ['own', 'snat'], 'incus restart c2'],
+  ['is on', ['snat'], undefined],
+] as const)('advises what lets instances reach the uplink when NAT %s', (_, kinds, command) => {
+  const rules = {
+    own: { type: 'dnat_and_snat', logicalIp: '10.10.0.2', externalIp: '10.10.0.2' },
+    snat: { type: 'snat', logicalIp: '10.10.0.0/24', externalIp: '192.0.2.100' },
+  };
+  const router = { nat: kinds.map((kind) => rules[kind]), ports: [] };
+  const facts = {
+    lab: 'cloud',
+    uplinkBridges: new Map(),
+    observations: { logical: { nb: { answers: true }, sb: { answers: false } } },
+    cloud: { ...cloud, networks: [{ ...network, entity: { name: 'default', state: 'Created' }, router }] },
+    failingPaths: listPaths().filter(({ target }) => target === null),
+  };
+  const warning = listCloudDiagnoses(facts as never, () => true).find(({ code }) => code === 'network/no-nat');
+  expect(warning?.remedies).toEqual(command && [{ do: 'type', command }]);
 });
