@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
+import { recipes } from '../../electron/products/index.ts';
 import { buildDeployLink, deployAndType } from '../desktop/lab-steps.ts';
 import { buildAndUnpackPackage } from '../desktop/linux-package.ts';
 import { isAlive, StandIn } from '../desktop/stand-in.ts';
@@ -115,7 +116,7 @@ test('the packed app deploys a lab, opens a terminal, and has all recipes, walkt
     await deployAndType(page);
 
     await page.evaluate(() => (location.hash = '#/'));
-    await expect(page.getByRole('article').getByRole('button', { name: /^Options… / })).toHaveCount(11);
+    await expect(page.getByRole('article').getByRole('button', { name: /^Options… / })).toHaveCount(recipes.size);
     const { length: walkthroughCount } = await readdir(join(root, 'resources', 'walkthroughs'));
     await expect(page.getByRole('region', { name: 'Learn' })).toContainText(`${walkthroughCount} walkthroughs`);
     app.send({ do: 'choose', label: 'Quorate Manual' });
