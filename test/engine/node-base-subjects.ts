@@ -107,6 +107,20 @@ export const otherSubjects: readonly NodeImageSubject[] = [
   { image: 'lxd-next', deploy: 'lxd --nodes 1', action: 'upgrade', ...lxd },
   { image: 'incus-next', deploy: 'incus --nodes 1', action: 'upgrade', ...incus },
   {
+    image: 'incus-ovn',
+    deploy: 'incus-ovn --nodes 1 --set demo=false',
+    createObject: ovn.createObject,
+    pages: [...incus.pages, ...ovn.pages],
+    completions: [...incus.completions, ...ovn.completions],
+  },
+  {
+    image: 'uplink-host',
+    deploy: 'incus-ovn --nodes 1 --set demo=false',
+    node: 'outside',
+    pages: ['tcpdump'],
+    completions: ['cat /etc/service/dns/r^un'],
+  },
+  {
     image: 'patroni',
     deploy: 'patroni --nodes 1',
     pages: ['psql', 'etcdctl'],
