@@ -116,7 +116,9 @@ test('the packed app deploys a lab, opens a terminal, and has all recipes, walkt
     await deployAndType(page);
 
     await page.evaluate(() => (location.hash = '#/'));
-    await expect(page.getByRole('article').getByRole('button', { name: /^Options… / })).toHaveCount(recipes.size);
+    const folders = await readdir(join(root, 'resources', 'recipes'), { withFileTypes: true });
+    const recipeCount = recipes.size + folders.filter((entry) => entry.isDirectory()).length;
+    await expect(page.getByRole('article').getByRole('button', { name: /^Options… / })).toHaveCount(recipeCount);
     const { length: walkthroughCount } = await readdir(join(root, 'resources', 'walkthroughs'));
     await expect(page.getByRole('region', { name: 'Learn' })).toContainText(`${walkthroughCount} walkthroughs`);
     app.send({ do: 'choose', label: 'Quorate Manual' });
