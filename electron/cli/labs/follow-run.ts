@@ -82,6 +82,8 @@ export async function followRun(
   // `data load` prints its findings itself, and most of them before it asks.
   if (run.loaded != null && run.kind !== 'load-data')
     for (const line of formatDataFindings(run.loaded)) printNote(cli, line);
+  if (run.state === 'done' && cli.signal.aborted)
+    printNote(cli, 'It was too late to cancel, so the run went on to its end.');
   if (run.state === 'done') return run;
   options.onFailure?.(run);
   const runError = run.error ?? failureCause;
@@ -94,12 +96,12 @@ export async function followRun(
   );
 }
 
-/** Removes an error's detail if it is the output of a failed command, which the progress has already printed. */
+/** Removes an error's detail if it is the end of a failed command's output, which the progress has already printed. */
 function withoutPrintedDetail(error: WireError, { steps }: RunView): WireError {
   const { detail, ...otherFields } = error;
   const isPrinted = steps
     .flatMap(listFailedCommands)
-    .some(({ output }) => getLastOutputLines(output).join('\n') === detail?.trimEnd());
+    .some(({ output }) => detail !== undefined && getLastOutputLines(output).join('\n').endsWith(detail.trimEnd()));
   return isPrinted ? otherFields : error;
 }
 

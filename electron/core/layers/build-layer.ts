@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
 import { buildWithArchiveFallback } from '../../engines/debian-archive.ts';
-import { addBuildFix } from '../../engines/images/build-fix.ts';
+import { addBuildFix, findBuildCause } from '../../engines/images/build-fix.ts';
 import type { CompoundBuildSource } from '../../engines/images/build-source.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 import type { TarFile } from '../../lib/tar.ts';
@@ -19,7 +20,7 @@ type BuildArguments = Parameters<CompoundBuildSource['build']>;
 interface LayerBuild {
   readonly entries: readonly LayerEntry[];
   listOwnFiles(parentTag: string): readonly TarFile[];
-  /** The first sentence of its error. */
+  /** How its error begins. */
   readonly failure: string;
   readonly fix: string;
 }
@@ -54,15 +55,17 @@ function listPackageBuilds({ packageNames, packageFiles }: LayerContent): readon
     toFile('packages/install', script),
     toFile('Dockerfile', `FROM ${parentTag}\nCOPY packages/ /tmp/packages/\nRUN ${JSON.stringify(command)}\n`),
   ];
-  const fix = "The output says why. The node image's release of Debian must have the packages, and all that they need.";
-  return [{ entries, listOwnFiles, failure: 'The packages could not be installed.', fix }];
+  const fix = "Check the names. The node image's release of Debian must have the packages, and all that they need.";
+  return [{ entries, listOwnFiles, failure: 'The packages could not be installed', fix }];
 }
 
 function listFolderBuilds({ folder }: LayerContent): readonly LayerBuild[] {
   if (folder === null) return [];
   const listOwnFiles = (parentTag: string) => [toFile('Dockerfile', setBaseImage(folder.dockerfile, parentTag))];
-  const failure = `The layer ${folder.path} could not be built.`;
-  return [{ entries: folder.entries, listOwnFiles, failure, fix: 'The output says why.' }];
+  const failure = `The layer ${folder.path} could not be built`;
+  return [
+    { entries: folder.entries, listOwnFiles, failure, fix: 'Correct its Dockerfile or its files, and try again.' },
+  ];
 }
 
 async function runBuild(build: LayerBuild, ...[images, tags, onLine, signal]: BuildArguments): Promise<void> {
@@ -85,7 +88,8 @@ async function runBuild(build: LayerBuild, ...[images, tags, onLine, signal]: Bu
       });
     if (!(error instanceof LabError) || error.code !== 'image/build-failed') throw error;
     const { code, detail = '' } = error;
-    throw addBuildFix(new LabError(code, build.failure, { cause: error, detail }), build.fix);
+    const message = `${build.failure}: ${escapeControlCharacters(findBuildCause(detail).slice(0, 300))}`;
+    throw addBuildFix(new LabError(code, message, { cause: error, detail }), build.fix);
   } finally {
     // Closes the file that an unfinished context was reading.
     for (const context of contexts) context.destroy();

@@ -29,14 +29,21 @@ test('lists images again if one was removed meanwhile, and gives up in the end',
 const { signal } = new AbortController();
 const ignore = () => undefined;
 
-/** An engine that responds to every request with one line of progress, and the queries that it got. */
-async function responding(line: object, proxies: Readonly<Record<string, string>> = {}) {
+/** An engine that responds to every request with these lines of progress, and the queries that it got. */
+async function responding(lines: object | readonly object[], proxies: Readonly<Record<string, string>> = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-images-'));
   const socketPath = join(folder, 'engine.sock');
   const queries: URLSearchParams[] = [];
   const server = createServer((request, response) => {
     queries.push(new URLSearchParams(request.url?.split('?')[1]));
-    request.resume().on('end', () => response.end(`${JSON.stringify(line)}\n`));
+    request.resume().on('end', () =>
+      response.end(
+        [lines]
+          .flat()
+          .map((line) => `${JSON.stringify(line)}\n`)
+          .join(''),
+      ),
+    );
   });
   await once(server.listen(socketPath), 'listening');
   onTestFinished(async () => {
@@ -64,4 +71,14 @@ test('gives the proxies to a build as its arguments', async () => {
   const { podman, queries } = await responding({ stream: 'Done' }, proxies);
   await podman.images.build({ tag: 'quorate/ovn:1', tar: Readable.from([Buffer.alloc(1024)]) }, ignore, signal);
   expect(queries.at(-1)?.get('buildargs')).toBe(JSON.stringify(proxies));
+});
+
+test('joins the parts of a line, and ends the output of a failed build with its detail', async () => {
+  const parts = ['E: ', 'Unable to locate package jqq\n', 'no end'].map((stream) => ({ stream }));
+  const { podman } = await responding([...parts, { errorDetail: { message: 'exit status 100' } }]);
+  const lines: string[] = [];
+  const source = { tag: 'quorate/ovn:1', tar: Readable.from([Buffer.alloc(1024)]) };
+  const detail = 'E: Unable to locate package jqq\nno end\nexit status 100';
+  await expect(podman.images.build(source, (line) => lines.push(line), signal)).rejects.toMatchObject({ detail });
+  expect(lines.join('\n')).toBe(detail);
 });

@@ -18,7 +18,7 @@ interface ProgressLine {
 }
 
 /** How many of the last log lines are included in the error when a build fails. */
-const maxLogLines = 40;
+const maxLogLines = 20;
 
 /** Checks whether the Docker or Podman engine has an image with this tag. */
 export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
@@ -102,10 +102,13 @@ export async function buildImage(
 ): Promise<void> {
   const log: string[] = [];
   const recordLine = (line: string) => {
-    log.push(line);
+    if (line.trim() === '') return;
+    log.push(line.trimEnd());
     if (log.length > maxLogLines) log.shift();
-    onLine(line);
+    onLine(line.trimEnd());
   };
+  // The engine passes on each write of a program, which need not end its line.
+  let openLine = '';
   try {
     const stream = await api.withClient(
       { purpose: `build the image ${source.tag}`, timeout: 120_000, signal },
@@ -120,14 +123,17 @@ export async function buildImage(
     );
     await readProgress(stream, signal, (line) => {
       // The engine colours the stderr of a build step red.
-      const text = stripVTControlCharacters(line.stream ?? '');
-      for (const outputLine of text.split('\n')) if (outputLine.trim() !== '') recordLine(outputLine.trimEnd());
+      const lines = `${openLine}${stripVTControlCharacters(line.stream ?? '')}`.split(/[\r\n]/);
+      openLine = lines.pop() ?? '';
+      lines.forEach(recordLine);
     });
+    recordLine(openLine);
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled' || error.code === 'engine/unreachable') throw error;
+    [openLine, ...(error.detail ?? error.message).split('\n')].forEach(recordLine);
     throw new LabError('image/build-failed', `The image ${source.tag} could not be built.`, {
       cause: error,
-      detail: [...log, error.detail ?? error.message].join('\n'),
+      detail: log.join('\n'),
     });
   }
 }

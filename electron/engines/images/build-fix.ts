@@ -26,6 +26,23 @@ const fixes: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+/** The line with which Docker's classic builder or Podman begins a step. */
+const stepPattern = /^(?:\[\d+\/\d+\] )?step \d+\/\d+ ?: /i;
+/** What the engines print about the containers and images of a step. */
+const bookkeepingPattern = /^ ?--?-> |^Removing intermediate container /;
+
+/**
+ * Picks the line of a failed build's log that best names the cause: apt's first error, or else the last output of the
+ * failed step, or else the engine's own error, which ends the log.
+ */
+export function findBuildCause(log: string): string {
+  const lines = log.split('\n');
+  const output = lines
+    .slice(lines.findLastIndex((line) => stepPattern.test(line)) + 1, -1)
+    .filter((line) => !bookkeepingPattern.test(line));
+  return (output.find((line) => line.startsWith('E: ')) ?? output.at(-1) ?? lines.at(-1) ?? '').trim();
+}
+
 /** Adds a suggested fix to the error of a failed image build. Returns any other error unchanged. */
 export function addBuildFix(error: unknown, generalFix = 'The output says why. A deploy builds it again.'): unknown {
   if (!(error instanceof LabError) || error.code !== 'image/build-failed' || error.fix !== undefined) return error;
