@@ -15,7 +15,7 @@ const versionOf = (layer: string) => readLayer({ layer }).layerVersion;
 function listErrors(layer: LabLayer): readonly string[] {
   const errors = new ErrorCollector();
   errors.attempt(() => readLayer(layer), {});
-  return errors.all.map(({ field, message }) => `${field}: ${message}`);
+  return errors.all.map(({ field, message }) => `${field?.replace(/\.\d+$/, '')}: ${message}`);
 }
 
 it('gives a lab without packages and without a folder no layer', () => {
@@ -158,4 +158,10 @@ it('does not complete a context whose file has changed since it was hashed', asy
       .resume(),
   );
   expect(changed).toMatchObject({ path: 'a' });
+});
+
+it('reports each wrong package at its own place in the list', () => {
+  const errors = new ErrorCollector();
+  errors.attempt(() => readLayer({ packages: ['jq', 'JQ', '/gone.deb', 'jq htop'] }), {});
+  expect(errors.all.map(({ field }) => field).toSorted()).toEqual(['packages.1', 'packages.2', 'packages.3']);
 });

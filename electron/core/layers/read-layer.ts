@@ -37,24 +37,25 @@ export const listLayerParts = ({ packageFiles, folder }: LayerContent): readonly
 
 /**
  * Validates and hashes a layer, without running any of it. Its `layerVersion` is ignored.
- * @throws LabError 'input/invalid' with the field `packages` or `layer`, and with the further errors in `others`
+ * @throws LabError 'input/invalid' with the field `packages.INDEX` or `layer`, and with the further errors in `others`
  */
 export function readLayerContent({ packages = [], layer }: LabLayer): LayerContent {
   if (packages.length > maxPackages)
     throw new LabError('input/invalid', `A lab can have at most ${maxPackages} packages.`, { field: 'packages' });
   const errors = new ErrorCollector();
   const entries = [...new Set(packages)];
+  const getField = (entry: string) => `packages.${packages.indexOf(entry)}`;
   const packageNames = entries.filter((entry) => !isPackageFile(entry)).toSorted();
   for (const name of packageNames.filter((one) => !packageNamePattern.test(one)))
     errors.add(
       new LabError('input/invalid', `"${escapeControlCharacters(name.slice(0, 80))}" is not the name of a package.`, {
-        field: 'packages',
+        field: getField(name),
         fix: 'Write NAME or NAME=VERSION in lower case, or the path of a `.deb` file.',
       }),
     );
   const packageFiles = entries
     .filter(isPackageFile)
-    .flatMap((path) => errors.attempt(() => [readPath('packages', path, readPackageFile)], []));
+    .flatMap((path) => errors.attempt(() => [readPath(getField(path), path, readPackageFile)], []));
   const folder = layer === undefined ? null : errors.attempt(() => readPath('layer', layer, readLayerFolder), null);
   for (const { line, message, fix } of folder === null ? [] : checkLayerDockerfile(folder.dockerfile))
     errors.add(
@@ -99,7 +100,7 @@ export function readLayer({ packages = [], layer, layerVersion }: LabLayer): Lab
   return { ...fields, layerVersion: version };
 }
 
-function readPath<T>(field: 'packages' | 'layer', path: string, read: (path: string) => T): T {
+function readPath<T>(field: string, path: string, read: (path: string) => T): T {
   const refuse = (reason: string, fix: string) => {
     const message = `${path || '""'} is not a ${field === 'layer' ? 'layer' : 'package'}: ${reason}.`;
     return new LabError('input/invalid', escapeControlCharacters(message), { field, fix });
