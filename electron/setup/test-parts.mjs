@@ -91,7 +91,7 @@ const platforms = {
 const layers = {
   name: 'layers',
   files: 'engine/layers* engine/config',
-  images: 'etcd valkey postgres patroni ovn',
+  images: Object.values(imagesByRecipe).join(' '),
   packages: keyring,
 };
 

@@ -8,17 +8,14 @@ import { createFolder, fromBase } from '../fakes/layers.ts';
 import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
 import { expectWrites } from './expect-safe.ts';
 import { runAndKill } from './killed-backend.ts';
+import { createLayer, listFolders } from './layered-lab.ts';
 import { deployOperatedLab, quorateOk } from './operated-lab.ts';
-import { buildCli, inspectWithCli, quorate, quorateJson, startQuorate } from './quorate.ts';
+import { buildCli, inspectWithCli, quorate, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
 beforeAll(buildCli, 300_000);
 
 const long = { timeout: 600_000, tags: ['independent'] };
-
-/** Creates a layer that no earlier test has built or approved. Its nodes have `name` in the file /opt/name. */
-const createLayer = (name: string, instructions = '', files: Readonly<Record<string, string>> = {}) =>
-  createFolder({ Dockerfile: `${fromBase}COPY name id /opt/\n${instructions}`, name, id: randomUUID(), ...files });
 
 /** Builds a package that tries to take the node's services over. */
 function createPackage(): string {
@@ -32,8 +29,6 @@ function createPackage(): string {
   execFileSync('dpkg-deb', ['--build', join(folder, 'root'), join(folder, 'mine.deb')]);
   return join(folder, 'mine.deb');
 }
-
-const listFolders = async (lab: string) => (await inspectWithCli(lab)).nodes.map(({ layer }) => layer?.folder);
 
 test('new members and restored snapshots have the layer after its files are gone', long, async () => {
   const stages = 'FROM ${BASE} AS build\nRUN tree --version >/built\nFROM ${BASE}\nCOPY --from=build /built /opt/\n';
@@ -83,7 +78,7 @@ test("a lab file's layer needs approval, and a build that fails or is cancelled 
   const failure = await quorate('deploy', file, '--yes');
   expect(failure).toMatchObject({
     exitCode: 1,
-    stderr: expect.stringMatching(/could not be built.*^\s*no such compiler/ms),
+    stderr: expect.stringMatching(/^quorate: .* could not be built: no such compiler\n\s*fix: /m),
   });
   expect(await listLeft()).toBe('');
   expect((await quorate('deploy', file)).stderr).toContain('could not be built');
@@ -132,8 +127,10 @@ test('`finish` also ends the clients of a killed upgrade, which then goes on', l
   await quorateOk('finish', lab.name);
   await lab.green();
   expect(await listFolders(lab.name)).toEqual([undefined, layer]);
+  expect((await quorate('export', lab.name)).stderr).toContain('and not that of node-2');
   await quorateOk(...upgrade);
   rmSync(layer, { recursive: true });
+  await lab.refuses(/does not exist.*--set layer=none/s, 'do', lab.name, 'upgrade', '--set', 'packages=tree', '--yes');
   await quorateOk('member', 'replace', lab.name, 'node-2', '--yes');
   expect(await lab.read('node-2', 'cat /opt/name')).toBe('new');
 });
@@ -163,31 +160,6 @@ test("an upgrade keeps a node's own files, and refuses if they would hide the ne
   await quorateOk('snapshot', 'restore', lab.name, 'one', '--yes');
   expect(await listFolders(lab.name)).toEqual([first]);
 });
-
-test.for(['etcd', 'ovn-raft', 'postgres', 'valkey'])(
-  '%s is rolled onto a layer while clients write',
-  long,
-  async (recipe) => {
-    const lab = await deployOperatedLab(`ly-${recipe}`, recipe);
-    const layer = createLayer('new');
-    const report = await quorateJson<{ verdict: string }>(
-      'do',
-      lab.name,
-      'upgrade',
-      '--set',
-      `layer=${layer}`,
-      '--yes',
-    );
-    expectWrites(report.verdict).toBe('kept');
-    await lab.green();
-    expect(await quorateOk('export', lab.name)).toContain(layer);
-    rmSync(layer, { recursive: true });
-    await quorateOk('member', 'add', lab.name);
-    expect(await listFolders(lab.name)).toEqual([layer, layer, layer, layer]);
-    expect(await lab.read('node-4', 'cat /opt/name')).toBe('new');
-    expect(await lab.snapshots()).toEqual([]);
-  },
-);
 
 test.for([
   ['postgres', '/usr/lib/postgresql/17/bin/postgres'],

@@ -7,7 +7,7 @@ import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import type { LabFileDiff } from '../../core/requests/lab-changes.ts';
 import { applyPlan, requireInterruptedChoice } from '../../features/lab-files/apply-plan.ts';
 import { readDeployedLabState, type DeployedLabState } from '../../features/lab-files/deployed-lab-state.ts';
-import { withoutLoadedData } from '../../features/lab-files/loaded-data.ts';
+import { withoutUsedFiles } from '../../features/lab-files/used-files.ts';
 import { pinLabRecipeVersion, type PinnedInput } from '../../features/lab-files/pin-recipe-version.ts';
 import {
   hasChanges,
@@ -97,7 +97,7 @@ async function readPinnedLabFile(cli: CliContext, path: string, options: ApplyOp
     const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
     const pinned = await pinLabRecipeVersion(recipes, unpinnedInput, (lab) => readLab(cli, lab));
     otherVersion = pinned.otherVersion;
-    return withoutLoadedData(pinned.input, (lab) => readLab(cli, lab));
+    return withoutUsedFiles(pinned.input, (lab) => readLab(cli, lab));
   };
   // `apply` has no options that override settings, so `set` and `setFile` are empty.
   const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, pinVersion);

@@ -1,5 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ExportedLabFile } from '../../../shared/model/lab-file.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { readLabelledLayer } from '../../core/layers/lab-layer.ts';
 import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 import { readRequest } from '../../core/requests/request.ts';
 import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
@@ -30,6 +33,15 @@ export async function exportDeployedLab(
     unlistedFolder !== undefined && findFolderVersion(recipes, unlistedFolder) === currentLab.request.recipeVersion;
   if (recipeChangeText !== undefined && !folderHasLabVersion)
     warnings.push(`${recipeChangeText} A lab from this file does not get it.`);
+  const nodesWithOtherLayer = currentLab.resources.nodes.flatMap(({ node, labels }) =>
+    currentLab.members.includes(node) && readLabelledLayer(labels).layerVersion !== currentLab.request.layerVersion
+      ? node
+      : [],
+  );
+  if (nodesWithOtherLayer.length > 0)
+    warnings.push(
+      `The file has the image of the other members, and not that of ${formatList(nodesWithOtherLayer.toSorted(compareNames))}.`,
+    );
   // Validate the exported file as a deploy would.
   try {
     const { recipeVersion, layerVersion } = currentLab.request;

@@ -17,7 +17,7 @@ import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { applyPlan } from './apply-plan.ts';
 import { readDeployedLabState, type LabFileDeps } from './deployed-lab-state.ts';
 import { exportDeployedLab } from './export-lab.ts';
-import { withoutLoadedData } from './loaded-data.ts';
+import { withoutUsedFiles } from './used-files.ts';
 import { pinLabRecipeVersion } from './pin-recipe-version.ts';
 import {
   listPlannedChanges,
@@ -111,7 +111,7 @@ export class LabFiles {
     const currentLab = await readDeployedLabState(this.deps.engine, lab);
     if (currentLab === null) throw createUnknownLabError(lab);
     const recipes = path === undefined ? this.deps.recipes : withBaseDirectory(this.deps.recipes, dirname(path));
-    const namedInput = await withoutLoadedData({ ...file.input, name: lab }, async () => currentLab);
+    const namedInput = await withoutUsedFiles({ ...file.input, name: lab }, async () => currentLab);
     const { input, otherVersion } = await pinLabRecipeVersion(recipes, namedInput, async () => currentLab);
     const errors = checkLabFile(file, { recipes, takenNames: [] }, { input, overriddenFields: ['name'] });
     if (errors.length > 0) return { plan: null, errors, notes };

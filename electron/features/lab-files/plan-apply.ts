@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabFileChange } from '../../../shared/model/lab-file.ts';
 import { noLayerValue } from '../../../shared/model/layer-upgrade.ts';
-import { pickLayer, type LabLayer } from '../../../shared/model/layer.ts';
+import { pickLayer, withLayer, type LabLayer } from '../../../shared/model/layer.ts';
 import { listLabFileActions } from '../../../shared/model/member-actions.ts';
 import { upgradeId, type RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { NextAction, RequestInput, Setting } from '../../../shared/model/request.ts';
@@ -40,7 +40,9 @@ export async function planApply(
   const nodeCount = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
   const hasZones = input.zones !== undefined;
   // `takenNames` is empty, because the lab's own name must not count as taken.
-  const desiredRequest = readRequest(hasZones ? input : { ...input, nodes: nodeCount }, { recipes, takenNames: [] });
+  const fileRequest = readRequest(hasZones ? input : { ...input, nodes: nodeCount }, { recipes, takenNames: [] });
+  const namesLabLayer = input.layerVersion !== undefined && input.layerVersion === currentLab.request.layerVersion;
+  const desiredRequest = namesLabLayer ? withLayer(fileRequest, currentLab.request) : fileRequest;
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
   // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
   const engineTarget =

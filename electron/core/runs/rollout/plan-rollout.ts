@@ -125,12 +125,21 @@ function readRequestedLayer(current: LabLayer, folder: string, packages: string)
       field: 'settings.layer',
       fix: '`--set layer=./FOLDER`, or `--set packages=NAME,./FILE.deb`',
     });
-  return readLayer(
-    pickLayer({
-      packages: packages === '' ? current.packages : splitPackagesSetting(packages),
-      layer: folder === noLayerValue ? undefined : folder || current.layer,
-    }),
-  );
+  try {
+    return readLayer(
+      pickLayer({
+        packages: packages === '' ? current.packages : splitPackagesSetting(packages),
+        layer: folder === noLayerValue ? undefined : folder || current.layer,
+      }),
+    );
+  } catch (error) {
+    const keptKey = folder === '' ? 'layer' : packages === '' ? 'packages' : null;
+    if (!(error instanceof LabError) || error.field?.split('.')[0] !== keptKey) throw error;
+    throw new LabError(error.code, error.message, {
+      cause: error,
+      fix: `The lab has it, and the new image is built from its files. Put them back, or add \`--set ${keptKey}=${noLayerValue}\`.`,
+    });
+  }
 }
 
 /** Returns the containers of the requested members that lack the layer. @throws LabError 'input/*' */
