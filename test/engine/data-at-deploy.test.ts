@@ -1,6 +1,9 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { OpenChanges } from '../../electron/core/runs/recovery/open-changes.ts';
+import { thisHost } from '../../electron/lib/host.ts';
+import { getStateFolder } from '../../electron/lib/user-folders.ts';
 import { buildCli, inspectWithCli, quorate, startQuorate, testStateEnvironment } from './quorate.ts';
 import { retryInNode } from './recipe-rows.ts';
 import { createTestFolder } from './run-lab.ts';
@@ -47,6 +50,15 @@ test('a file with an error fails the deploy, and the lab stays for a corrected o
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(/syntax error at or near "TABEL".*quorate data load/s);
   expect((await inspectWithCli(lab)).warnings).toEqual([]);
+});
+
+test('a deploy that is undone leaves no record of its load', { timeout: 180_000 }, async () => {
+  prepare('SELECT 1;');
+  const { ended } = startQuorate(['deploy', file, '--config', 'work_mme=1'], testStateEnvironment);
+  expect((await ended).exitCode).toBe(1);
+  expect(
+    await new OpenChanges(getStateFolder({ ...thisHost(), env: testStateEnvironment })).readStored(lab),
+  ).toBeNull();
 });
 
 test('after a kill, `finish` loads the data', { timeout: 180_000 }, async () => {

@@ -210,6 +210,7 @@ export class LiveRun {
       if (this.kind !== 'action' && this.kind !== 'take-snapshot')
         await this.#checkRemoval(before, startedAt, createdNames);
       const [failure] = failures;
+      if (failure === undefined) await this.plan.onUndone?.();
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
     } catch (thrown) {

@@ -77,6 +77,8 @@ export interface RunPlan {
   readonly onNodesRunning?: () => Promise<void>;
   /** Called when all steps are done. */
   readonly onDone?: () => Promise<void>;
+  /** Called when all steps are undone. */
+  readonly onUndone?: () => Promise<void>;
   /** The lab's nodes and networks at the time the plan was made, if known. */
   readonly found?: FoundResources;
   /** For a destroy: the objects that it has to remove. */

@@ -28,6 +28,8 @@ export function withInitialData(deps: RunsDeps, plan: RunPlan, { name: lab, data
   return {
     ...plan,
     onNodesRunning: async () => void (await Promise.all([plan.onNodesRunning?.(), storeRecord()])),
+    // After an undone `finish`, the lab still exists, and its load is still due.
+    onUndone: async () => (plan.kind === 'deploy' ? deps.openChanges?.remove(lab) : undefined),
     planNext: async () => {
       await plan.onDone?.();
       const load = new InitialLoad(deps, lab, data, /* isResumed */ plan.kind !== 'deploy');
