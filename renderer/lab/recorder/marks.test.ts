@@ -177,3 +177,16 @@ it('calls the exit of a fenced node a fencing', () => {
   const events = [buildRecorderEvent(1, 'node', 'die', 'node-1'), buildRecorderEvent(4, 'node', 'fenced', 'node-1')];
   expect(buildRecorderMarks(events).map(({ label }) => label)).toEqual(['node-1 fenced']);
 });
+
+it('does not call a node removed whose container is replaced', () => {
+  const listLabels = (createdAt: number) =>
+    buildRecorderMarks([
+      buildRecorderEvent(1, 'node', 'destroy', 'node-1'),
+      buildRecorderEvent(createdAt, 'node', 'create', 'node-1'),
+    ]).map(({ label, isDanger }) => [label, isDanger]);
+  expect(listLabels(2)).toEqual([['node-1 recreated', false]]);
+  expect(listLabels(60)).toEqual([
+    ['node-1 removed', true],
+    ['node-1 created', false],
+  ]);
+});

@@ -23,6 +23,8 @@ const briefUnresponsiveMs = 10_000;
 const sameFaultMs = 1000;
 /** On a busy machine, a node can be reported as unresponsive this long after the cause, such as a kill. */
 const lateUnresponsiveMs = 10_000;
+/** A node that gets a new container within this time after losing its old one was never meant to be removed. */
+const recreationMs = 10_000;
 
 /** The actions of events that are bad news, and so get a red label. */
 const dangerActions = new Set([
@@ -153,6 +155,7 @@ class MarkCollector {
   readonly marks: RecorderMark[] = [];
   readonly #lastFaultByNode = new Map<string, MarkedFault>();
   readonly #lastExitByNode = new Map<string, MarkedFault | undefined>();
+  readonly #lastRemovalByNode = new Map<string, Pick<MarkedFault, 'at' | 'markIndex'>>();
   #lastLinkEvent: { readonly at: number; readonly markIndex: number } | null = null;
 
   addNodeMark({ actor_name: node, action }: LabEvent, mark: RecorderMark): void {
@@ -161,6 +164,12 @@ class MarkCollector {
     const exitAt = this.#lastExitByNode.get(node)?.at ?? -Infinity;
     const isLatestFault = this.#lastFaultByNode.get(node)?.at === exitAt;
     if (action === 'kill' && isLatestFault && mark.at - exitAt < sameFaultMs) return this.#relabelExit(node, mark);
+    if (action === 'destroy') this.#lastRemovalByNode.set(node, { at: mark.at, markIndex: this.marks.length });
+    const removal = this.#lastRemovalByNode.get(node);
+    if (action === 'create' && removal !== undefined && mark.at - removal.at < recreationMs) {
+      this.marks[removal.markIndex] = { ...mark, label: words.subjectWithAction(node, words.recreated) };
+      return;
+    }
     if (action === 'answers') return this.#addRespondsAgainMark(node, mark);
     if (['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(action)) {
       this.#addFaultMark(node, mark, /* isOnlyUnresponsive */ action === 'silent');

@@ -83,6 +83,7 @@ export const screenWords = {
     ended: 'ended',
     refused: 'refused',
     stopped: 'stopped',
+    recreated: 'recreated',
     subjectWithAction: (node: string, what: string) => `${node} ${what}`,
     runWithStatus: (run: string, what: string) => `${run}: ${what}`,
     snapshotTaken: (name: string) => `Snapshot ${name}`,
