@@ -2,7 +2,7 @@ import type { ForwardView } from '../../shared/model/forward.ts';
 import type { DataSource } from '../../shared/rpc/transfer-data.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 
-/** A dialog that adds or removes a node, or moves data, files or connections between the user's computer and a lab. */
+/** A dialog that changes a lab's nodes, or moves data, files or connections between the user's computer and a lab. */
 export type LabDialog = { readonly lab: string } & (
   | { readonly kind: 'choose-data' | 'save-data' | 'save-lab-file' }
   | {
@@ -14,7 +14,7 @@ export type LabDialog = { readonly lab: string } & (
   | { readonly kind: 'apply-lab-file'; readonly file: File }
   /** `node` is the node that the form starts with. */
   | { readonly kind: 'forward'; readonly node?: string }
-  | { readonly kind: 'add-node'; readonly view: LabView }
+  | { readonly kind: 'add-node' | 'roll-layer'; readonly view: LabView }
   | { readonly kind: 'remove-node'; readonly node: string; readonly force: boolean; readonly hasContainer: boolean }
   | { readonly kind: 'download'; readonly node: string }
 );

@@ -5,6 +5,7 @@ import { dataWords } from './words/data.ts';
 import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
 import { keyWords } from './words/keys.ts';
+import { rollLayerWords } from './words/roll-layer.ts';
 import { labFileWords } from './words/lab-files.ts';
 import { pageWords } from './words/page.ts';
 import { recipeWords } from './words/recipes.ts';
@@ -68,6 +69,7 @@ export const words = {
   ...snapshotWords,
   ...dataWords,
   ...labFileWords,
+  ...rollLayerWords,
   ...accessWords,
   ...walkthroughWords,
   ...challengeWords,

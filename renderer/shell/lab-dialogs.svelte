@@ -1,6 +1,7 @@
 <script lang="ts">
   import AddNodeDialog from './add-node-dialog.svelte';
   import RemoveNodeDialog from './remove-node-dialog.svelte';
+  import RollLayerDialog from './roll-layer-dialog.svelte';
   import ChooseDataDialog from '../data/choose-dialog.svelte';
   import LoadDialog from '../data/load-dialog.svelte';
   import SaveDataDialog from '../data/save-dialog.svelte';
@@ -26,6 +27,7 @@
   {:else if dialog.kind === 'save-lab-file'}<SaveLabFileDialog {...props} />
   {:else if dialog.kind === 'apply-lab-file'}<ApplyDialog {...props} file={dialog.file} />
   {:else if dialog.kind === 'add-node'}<AddNodeDialog {...props} view={dialog.view} />
+  {:else if dialog.kind === 'roll-layer'}<RollLayerDialog {...props} view={dialog.view} />
   {:else if dialog.kind === 'remove-node'}
     <RemoveNodeDialog {...props} node={dialog.node} force={dialog.force} hasContainer={dialog.hasContainer} />
   {:else if dialog.kind === 'forward'}<ForwardDialog {...props} node={dialog.node} />

@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { expect, freshName, test, useApp } from './app.ts';
 import { inNode } from './docker.ts';
 import { deployed, stepsOf } from './home-page.ts';
+import { LabPage } from './lab-page.ts';
 
 const app = useApp();
 
@@ -76,4 +77,26 @@ test('a parameter that the product refuses can be corrected in the dialog', asyn
   await page.getByRole('button', { name: `Deploy ${name}` }).click();
   await deployed(page);
   expect((await inNode(name, 'node-1', 'psql', '-Atc', 'SHOW work_mem')).trim()).toBe('32MB');
+});
+
+test('the menu rolls a lab onto a layer, after saying what can be rolled back', async ({ page }) => {
+  const name = await openAdvanced(page);
+  await page.getByLabel('Nodes', { exact: true }).fill('2');
+  await page.getByRole('button', { name: `Deploy ${name}` }).click();
+  await deployed(page);
+  await new LabPage(page).ofLab('Roll onto a layer…');
+  const dialog = page.getByRole('dialog', { name: `Roll ${name} onto a layer` });
+  const layer = dialog.getByLabel('Layer', { exact: true });
+  await layer.fill('patched');
+  await dialog.getByRole('button', { name: 'Continue' }).click();
+  await expect(layer).toHaveAccessibleDescription(/Write the absolute path/);
+  await layer.fill(dirname(writeFile('patched/Dockerfile', `ARG BASE\nFROM \${BASE}\nRUN echo ${name} >/etc/mine\n`)));
+  await dialog.getByLabel('Node', { exact: true }).selectOption('node-2');
+  await dialog.getByRole('button', { name: 'Continue' }).click();
+  await page.getByRole('button', { name: 'Approve' }).click();
+  await expect(dialog).toContainText('goes back to its earlier image');
+  await dialog.getByRole('button', { name: 'Roll node-2' }).click();
+  await expect(page.getByText(/^17\.\d+ · your layer$/)).toHaveCount(1, { timeout: 120_000 });
+  await expect(page.getByRole('button', { name: 'Close the steps' })).toBeVisible({ timeout: 120_000 });
+  expect((await inNode(name, 'node-2', 'cat', '/etc/mine')).trim()).toBe(name);
 });

@@ -1,9 +1,12 @@
+import Layers from '@lucide/svelte/icons/layers';
 import ListChecks from '@lucide/svelte/icons/list-checks';
 import { formatActionTitleWithNode, formatActionMenuTitle } from '../../../shared/text/action-title.ts';
-import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import { isLayerUpgrade } from '../../../shared/model/layer-upgrade.ts';
+import { upgradeId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
+import { words as pageWords } from '../../lib/words.ts';
 import type { MenuEntry, MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
@@ -112,13 +115,26 @@ export class ActionTasks {
   }
 
   /**
-   * Returns the submenu for the lab's menu with the lab-wide actions that are possible at present, or nothing if there
-   * are none.
+   * Returns the entries for the lab's menu: the submenu with the lab-wide actions that are possible at present, if
+   * there are any, and the rollout of a layer.
    */
   listLabMenuEntries(): readonly MenuEntry[] {
     const items = this.#buildMenuEntries(null);
-    return items.length === 0 ? [] : [{ id: 'actions', title: words.submenuTitle, icon: ListChecks, items }];
+    const rollout = { id: 'roll-layer', title: pageWords.rollLayer.menuItem, icon: Layers, run: this.#openRollout };
+    return [
+      ...(items.length === 0 ? [] : [{ id: 'actions', title: words.submenuTitle, icon: ListChecks, items }]),
+      ...(this.#isLabIdle && this.#takesLayers ? [rollout] : []),
+    ];
   }
+
+  get #takesLayers(): boolean {
+    return isLayerUpgrade(this.lab.recipe?.actions ?? [], { action: upgradeId, settings: { layer: '' } });
+  }
+
+  readonly #openRollout = (): void => {
+    const { name, liveView: view } = this.lab;
+    if (view !== null) this.shell.labDialogs.open({ kind: 'roll-layer', lab: name, view });
+  };
 
   /**
    * Lists the possible actions for the menu of a node, or with null for that of the lab. Empty while a run is changing
@@ -174,9 +190,12 @@ export class ActionTasks {
     });
     const members = view.nodes.filter(({ auxiliary }) => auxiliary === undefined);
     const listByScope = (scope: ActionInfo['on']) => this.#applicableActions.filter((action) => action.on === scope);
+    const { paletteTitle, keywords } = pageWords.rollLayer;
+    const rollout = { id: 'roll-layer', title: paletteTitle(view.name), group: view.name, keywords };
     return [
       ...listByScope('lab').map((action) => buildPaletteEntry(action, null)),
       ...members.flatMap(({ name }) => listByScope('node').map((action) => buildPaletteEntry(action, name))),
+      ...(this.#takesLayers ? [{ ...rollout, ...unavailableField, run: this.#openRollout }] : []),
     ];
   }
 }
