@@ -111,7 +111,7 @@ test('the row offers to resume a paused node, and to reconnect a disconnected on
 
 test('if a node was never started, the row offers to finish the deploy', () => {
   expect(buildLabRowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).suggestedAction.title).toBe(
-    'Finish deploy',
+    'Finish lab',
   );
 });
 
@@ -120,7 +120,7 @@ test('the row of an incomplete lab offers to finish the deploy', () => {
   expect([row.headline, row.note, row.suggestedAction.title]).toEqual([
     'The lab is incomplete',
     'Its deploy was interrupted, or another Quorate process is still working on it.',
-    'Finish deploy',
+    'Finish lab',
   ]);
 });
 

@@ -51,7 +51,7 @@ export function formatRemedyTitle(remedy: Remedy, actions: readonly ActionInfo[]
       return `Type ${remedy.command}`;
     case 'finish':
       if (remedy.form) return 'Run all remaining';
-      return remedy.from === undefined ? 'Finish deploy' : `Finish from action ${remedy.from}`;
+      return remedy.from === undefined ? 'Finish lab' : `Finish from action ${remedy.from}`;
     case 'add-member':
       return 'Add node…';
     case 'heal':

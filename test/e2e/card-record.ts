@@ -33,7 +33,7 @@ export async function recordCard(page: Page): Promise<void> {
         faultCount: Math.max(0, ...all('ol .icon').map((text) => Number(/\d+/.exec(text)?.[0] ?? 0))),
         repairs: all('[aria-label="Repairs"] button, .way button'),
         text: all('h2, .status, ol > li, [aria-label="Now"], .warnings, [aria-label="Repairs"]').join(' | '),
-        isIncomplete: /Finish deploy|lab is incomplete/.test(read(document.querySelector('.lab'))),
+        isIncomplete: /Finish lab|lab is incomplete/.test(read(document.querySelector('.lab'))),
       };
       const last = states.at(-1);
       if (JSON.stringify({ at: last?.at, ...state }) !== JSON.stringify(last))

@@ -140,7 +140,7 @@ test.describe('if another container has the name of a node', () => {
     await docker('rm', '-f', occupant());
     await page.getByRole('link', { name: 'Quorate, Home' }).click();
     const row = page.getByRole('listitem').filter({ hasText: name });
-    await row.getByRole('button', { name: `Finish deploy ${name}` }).click();
+    await row.getByRole('button', { name: `Finish lab ${name}` }).click();
     await new LabPage(page).ready();
   });
 });

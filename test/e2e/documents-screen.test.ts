@@ -143,7 +143,7 @@ test('the remaining actions can be skipped, and are then no longer shown', async
 
 test('one button finishes an incomplete lab, unless the user has to choose where to continue', async ({ page }) => {
   const todo = followUps.map((action) => ({ ...action, state: 'todo' as const }));
-  const finish = side(page).getByRole('button', { name: 'Finish deploy' });
+  const finish = side(page).getByRole('button', { name: 'Finish lab' });
   for (const [next, count] of [
     [todo, 1],
     [followUps, 0],

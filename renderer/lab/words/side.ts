@@ -137,7 +137,7 @@ export const sideWords = {
     unformed: 'not formed yet',
     showDetails: (lab: string) => `Show the recipe, settings and connections of ${lab}`,
     results: 'Results',
-    finish: 'Finish deploy',
+    finish: 'Finish lab',
     members: 'Members',
     allMembers: 'All:',
     columns: {

@@ -119,7 +119,7 @@ export const homeWords = {
     open: 'Open',
     show: 'Show',
     start: 'Start',
-    finish: 'Finish deploy',
+    finish: 'Finish lab',
     stopAll: 'Stop all nodes…',
     startAll: 'Start all nodes',
     script: 'Show as script…',
