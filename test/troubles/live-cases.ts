@@ -16,7 +16,7 @@ import { markViolation, type SafetyViolation } from '../runner/safety.ts';
 import { isOneIn, sampleSeed } from '../runner/sample.ts';
 import { isInSample } from './case-sample.ts';
 import { recordMoment } from './recorder.ts';
-import { hasRecording, writeRecording, type RecordedMoment } from './recording.ts';
+import { hasRecording, readRecording, withSkippedKills, writeRecording, type RecordedMoment } from './recording.ts';
 import { listRecipeCaseIds, listSiblingsWithTrouble, getRecipeSubject, type RecipeSubject } from './subjects.ts';
 import { allowAllNeeds } from '../engine/allow-needs.ts';
 
@@ -130,7 +130,7 @@ function shouldRunCase(name: string, id: string): boolean {
 
 /**
  * Defines a test for each selected case of `quorate recipe test` on the recipe `name`. A trouble that passes is
- * recorded if it has no recording, or if `RECORD` is `all`.
+ * recorded if it has no recording, if `RECORD` is `all`, or to renew this recipe's recording in a sampled run.
  */
 export function defineRecipeCaseTests(name: string): void {
   const subject = getRecipeSubject(name);
@@ -148,8 +148,13 @@ export function defineRecipeCaseTests(name: string): void {
         expectNoFailure(ended);
         skip(ended.result === 'skipped', ended.checks[0]?.happened ?? 'it does not apply');
         const trouble = parseTroubleName(testCase.id);
-        if (trouble !== undefined && (recordMode === 'all' || findRecordedSibling(name, trouble) === undefined))
-          writeRecording(name, trouble, moments);
+        if (trouble !== undefined) record(name, trouble, moments, skipsSlowKills);
       });
   }
+}
+
+function record(name: string, trouble: string, moments: readonly RecordedMoment[], hasSkippedKills: boolean): void {
+  if (recordMode === 'all' || findRecordedSibling(name, trouble) === undefined) writeRecording(name, trouble, moments);
+  else if (sampleSeed !== undefined && hasRecording(name, trouble))
+    writeRecording(name, trouble, hasSkippedKills ? withSkippedKills(moments, readRecording(name, trouble)) : moments);
 }

@@ -107,6 +107,21 @@ export function writeRecording(recipe: string, trouble: string, witnessed: reado
   write(recordingFile(recipe, trouble), entries);
 }
 
+/** Returns how the kill of a moment has ended, or null for any other moment. */
+function getKillOutcome(moment: RecordedMoment): string | null {
+  if (moment.kind === 'before kill') return `before ${moment.hasSurvived}`;
+  return moment.kind === 'after kill' ? `after ${moment.writes !== 'stop'}` : null;
+}
+
+/** Completes the moments of a run that has skipped slow kills with those kills from the earlier recording. */
+export function withSkippedKills(
+  moments: readonly RecordedMoment[],
+  earlier: readonly RecordedMoment[],
+): readonly RecordedMoment[] {
+  const seenOutcomes = new Set([null, ...moments.map(getKillOutcome)]);
+  return [...withStableIds(moments), ...earlier.filter((moment) => !seenOutcomes.has(getKillOutcome(moment)))];
+}
+
 function write(path: string, content: unknown): void {
   const document = new Document(content, { aliasDuplicateObjects: false });
   visit(document, {
