@@ -1,11 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 
 // The journal lets an interrupted long test run resume. It has a line for each test file that has passed, and for each
 // passed test with the tag `independent`. It also keeps each lost write or second primary, so that a resumed run fails
-// too. The environment variable `TEST_JOURNAL` holds its path.
+// too. Its first line has the seed, and the hashes of the files' inputs. The environment variable
+// `TEST_JOURNAL` holds its path.
 
 /** The skip reason of a test that is skipped because the journal lists it. Such a test counts as passed. */
 export const passedEarlierSkipReason = 'it has passed earlier in this run';
@@ -56,26 +55,34 @@ export function recordViolations(file, failures) {
  * @returns {{ file: string; name: string; text: string; violation: string }[]}
  */
 export const listViolations = (journalPath = process.env['TEST_JOURNAL']) =>
-  // A line that a kill has truncated lacks its end.
-  [...new Set(readEntries(journalPath))]
-    .filter((entry) => /^\{.*"violation":"[\w-]+"\}$/s.test(entry))
-    .map((entry) => JSON.parse(entry));
-
-/** The paths whose changes do not invalidate the journal, because no test on a real lab reads them. */
-const ignoredPaths = /^(docs\/|test\/fixtures\/recordings\/|[^/]+\.md$)/;
+  [...new Set(readEntries(journalPath))].flatMap(parseLine).filter(({ violation }) => violation !== undefined);
 
 /**
- * Returns a hash of the working tree, committed or not. The hash is part of the journal's file name, so a change to the
- * sources starts a new journal.
- * @param {string} root
+ * Removes from a journal what it says about the test files whose inputs have changed since the last call.
+ * @param {string} journalPath
+ * @param {Readonly<Record<string, string>>} inputHashes by the absolute path of the test file
+ * @param {string | undefined} seed the seed of the run's random choices, unless the journal has one
+ * @returns {string | undefined} the seed to use
  */
-export function hashSources(root) {
-  const listFilesArgs = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const paths = execFileSync('git', listFilesArgs, { cwd: root, encoding: 'utf8' }).split('\0').toSorted();
-  const hash = createHash('sha256');
-  for (const path of paths.filter(
-    (candidate) => candidate !== '' && !ignoredPaths.test(candidate) && existsSync(join(root, candidate)),
-  ))
-    hash.update(`${path}\0`).update(readFileSync(join(root, path)));
-  return hash.digest('hex').slice(0, 8);
+export function reopenJournal(journalPath, inputHashes, seed) {
+  const [header, ...entries] = readEntries(journalPath).flatMap(parseLine);
+  const earlier = header?.inputHashes === undefined ? { inputHashes: {}, seed } : header;
+  const isCurrent = (file) => (inputHashes[file] ?? earlier.inputHashes[file]) === earlier.inputHashes[file];
+  const lines = [
+    { inputHashes: { ...earlier.inputHashes, ...inputHashes }, seed: earlier.seed },
+    ...entries.filter((entry) => isCurrent(entry.file ?? entry[0])),
+  ];
+  mkdirSync(dirname(journalPath), { recursive: true });
+  writeFileSync(`${journalPath}.new`, lines.map((line) => JSON.stringify(line)).join('\n'));
+  renameSync(`${journalPath}.new`, journalPath);
+  return earlier.seed;
+}
+
+/** Parses a line of a journal, unless a kill has truncated it. @param {string} line */
+function parseLine(line) {
+  try {
+    return [JSON.parse(line)];
+  } catch {
+    return [];
+  }
 }

@@ -1,10 +1,11 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildJournalEntry, hasPassed, hashSources, listViolations } from './journal.mjs';
+import { buildJournalEntry, hasPassed, listViolations, reopenJournal } from './journal.mjs';
 import { parseScriptOptions } from './options.mjs';
 import { say } from './say.mjs';
 import { root } from './setup.mjs';
 import { listSuiteNames } from './test-choice.mjs';
+import { hashTestInputs } from './test-inputs.mjs';
 import { runTests } from './test-run.mjs';
 
 /**
@@ -26,27 +27,37 @@ Parts: ${listSuiteNames(suites).join(', ')}`;
 
 /**
  * Runs long test suites, and records in a journal which files have passed. Until all have passed, repeating the command
- * on the same sources skips those files.
+ * skips those files, unless their inputs have changed.
  * @param {string} commandName identifies the command in the journal's file name
  * @param {readonly import('./suites.mjs').Suite[]} suites
  * @param {readonly string[]} args the user's arguments
+ * @param {string} [newSeed] the `TEST_SEED` of a run that is not resumed, unless the user has set one
  */
-export async function runResumable(commandName, suites, args) {
-  // E.g. `all-1a2b3c4d`, followed by the seed if there is one.
-  const journalName = [commandName, hashSources(root), process.env['TEST_SEED']]
-    .filter((part) => part !== undefined)
-    .join('-');
+export async function runResumable(commandName, suites, args, newSeed) {
+  const givenSeed = process.env['TEST_SEED'];
+  const journalName = givenSeed === undefined ? commandName : `${commandName}-${givenSeed}`;
   // The journal is not in `test/output`, because every run empties that folder.
   const journalPath = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(journalName));
   process.env['TEST_JOURNAL'] = journalPath;
+  const hashes = hashTestInputs(root, [...new Set(suites.flatMap(({ files = [] }) => files))]);
+  const hashesByPath = Object.fromEntries(Object.entries(hashes).map(([file, hash]) => [join(root, file), hash]));
+  const seed = reopenJournal(journalPath, hashesByPath, givenSeed ?? newSeed);
+  if (seed !== undefined) {
+    process.env['TEST_SEED'] = seed;
+    say(`TEST_SEED=${seed}`);
+  }
   const isPending = (file) => !hasPassed(buildJournalEntry(join(root, file)));
   const passedFiles = suites.flatMap(({ files = [] }) => files).filter((file) => !isPending(file));
   if (passedFiles.length > 0)
     say(`Resuming without ${passedFiles.length} files that have passed. To start again, remove ${journalPath}.`);
   const pendingSuites = suites.map((suite) => ({ ...suite, files: suite.files?.filter(isPending) }));
   await runTests(pendingSuites, args, 'part');
-  if (process.exitCode === 0) rmSync(journalPath, { force: true });
-  else if (listViolations().length > 0)
-    say('A lost write or a second primary fails every repetition of this command, until the sources change.');
+  // A run of some parts keeps the journal, so that the parts can be run one after another.
+  if (process.exitCode === 0 && args.length === 0) rmSync(journalPath, { force: true });
+  if (process.exitCode === 0) return;
+  if (listViolations().length > 0)
+    say(
+      'A lost write or a second primary fails every repetition of this command, until the inputs of its test change.',
+    );
   else say('The same command continues with what has not passed.');
 }

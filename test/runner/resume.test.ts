@@ -1,9 +1,16 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { buildJournalEntry, hasPassed, hashSources } from '../../electron/setup/journal.mjs';
+import {
+  appendToJournal,
+  buildJournalEntry,
+  hasPassed,
+  listViolations,
+  reopenJournal,
+} from '../../electron/setup/journal.mjs';
+import { hashTestInputs } from '../../electron/setup/test-inputs.mjs';
 
 function folderIn(parent: string) {
   mkdirSync(parent, { recursive: true });
@@ -37,14 +44,55 @@ describe('lab', () => { test('deploy', run); for (const name of ['a', 'b']) test
   expect(readFileSync(path('ran'), 'utf8')).toBe('deploy a b deploy b ');
 });
 
-test('a pass outlasts a change of the docs, but not of the code', () => {
+test('a change discards only the results of the tests that it can affect', () => {
   const path = folderIn(tmpdir());
   execFileSync('git', ['init', '-q', path()]);
-  const hashWith = (name: string, text: string) => {
-    writeFileSync(path(name), text);
-    return hashSources(path());
+  const write = (name: string, text: string) => {
+    mkdirSync(dirname(path(name)), { recursive: true });
+    appendFileSync(path(name), `${text}\n`);
   };
-  const first = hashWith('code.ts', '1');
-  expect(hashWith('README.md', 'new')).toBe(first);
-  expect(hashWith('code.ts', '2')).not.toBe(first);
+  const tests = {
+    cloud: 'test/endurance/cases-incus-ovn.test.ts',
+    cli: 'test/engine/cli.test.ts',
+    app: 'test/e2e/app.spec.ts',
+  };
+  write(tests.cloud, '');
+  write(tests.cli, "import './helper.ts';");
+  write('test/engine/helper.ts', "readFile('test/vitest.config.ts');");
+  write('test/vitest.config.ts', '');
+  write(tests.app, "import '@playwright/test';");
+  const listAffected = (name: string) => {
+    const before = hashTestInputs(path(), Object.values(tests));
+    write(name, '// changed');
+    const after = hashTestInputs(path(), Object.values(tests));
+    return Object.entries(tests)
+      .flatMap(([key, file]) => (before[file] === after[file] ? [] : key))
+      .join(' ');
+  };
+  const expected = {
+    'README.md': '',
+    'shared/verdict/quorum.test.ts': '',
+    [tests.cli]: 'cli',
+    'test/engine/helper.ts': 'cli',
+    'renderer/app.svelte': 'app',
+    'resources/recipes/etcd/recipe.yaml': 'cli app',
+    'electron/products/lxd/lxd.ts': 'cloud cli app',
+    'electron/core/runs/runs.ts': 'cloud cli app',
+    'test/vitest.config.ts': 'cloud cli app',
+    'test/fixtures/dump.sql': 'cloud cli app',
+  };
+  expect(Object.fromEntries(Object.keys(expected).map((name) => [name, listAffected(name)]))).toEqual(expected);
+});
+
+test('a journal keeps its seed, and what it says about files with the same inputs', () => {
+  const journal = folderIn(tmpdir())('journal');
+  reopenJournal(journal, { a: '1', b: '1' }, 'first');
+  for (const file of ['a', 'b']) {
+    appendToJournal(buildJournalEntry(file), journal);
+    appendToJournal(JSON.stringify({ file, name: '', text: '', violation: 'lost-write' }), journal);
+  }
+  appendToJournal('["trunca', journal);
+  expect(reopenJournal(journal, { a: '1', b: '2' }, 'second')).toBe('first');
+  expect(['a', 'b'].map((file) => hasPassed(buildJournalEntry(file), journal))).toEqual([true, false]);
+  expect(listViolations(journal).map(({ file }) => file)).toEqual(['a']);
 });
