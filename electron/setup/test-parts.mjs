@@ -247,6 +247,7 @@ export const parts = [
   // busy.
   { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },
   { name: 'large-lab', files: 'endurance/large-lab', images: 'ovn' },
+  { name: 'soak', files: 'e2e/soak', images: 'ovn etcd patroni net' },
   // The layout tests need no containers, but would add five minutes to every commit.
   { name: 'layout', files: 'e2e/layout-* e2e/shell-look', images: '' },
   { name: 'browser', files: 'e2e/*' },
