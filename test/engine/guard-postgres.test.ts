@@ -37,6 +37,12 @@ it('lets an old primary follow without force if only the rows of a drill are los
   const old = getLeaderNodeName(await lab.healthy());
   const { writes } = await quorateJson<DrillView>('drill', lab.name, '--fault', 'cut');
   expect(writes.lost).not.toEqual([]);
+  // With so many preallocated segments, one of them is likely to be the first entry of the folder.
+  const names = 'SELECT pg_walfile_name(pg_current_wal_lsn() + n * 16777216::numeric) FROM generate_series(2, 60) n';
+  await lab.on(
+    old,
+    `cd /var/lib/postgresql/17/main/pg_wal; psql -XAtc '${names}' | runuser -u postgres -- xargs truncate -s 16M`,
+  );
   await lab.do('do', 'rejoin', old, '--yes');
   expect(getLeaderNodeName(await lab.healthy())).not.toBe(old);
 });

@@ -6,8 +6,8 @@ import { getCurrentTimeline, type WalState } from './replicas/history.ts';
 import { endOfWalError } from './replicas/unreplicated-commits.ts';
 import type { LiveWalState } from './replicas/read-wal-state.ts';
 import { queryEachDatabase } from './each-database.ts';
-import { formatWalPosition } from './observe/wal-position.ts';
 import { canaryTable } from './test-client.ts';
+import { listWalDumpArguments } from './replicas/wal-dump.ts';
 
 /**
  * Prints the position up to which each sequence is in the write-ahead log. A primary logs 32 values ahead, and counts
@@ -72,12 +72,7 @@ export async function mayHaveWrittenSinceFork(
     const to = replica.history[index + 1]?.startPosition ?? replica.endPosition;
     const hasPartAfterFork = index >= fork.historyIndex && to > from;
     if (!hasPartAfterFork) continue;
-    const rangeArgs = [
-      `--path=${replica.walFolder}`,
-      `--timeline=${timelineNumber}`,
-      `--start=${formatWalPosition(from)}`,
-      `--end=${formatWalPosition(to)}`,
-    ];
+    const rangeArgs = listWalDumpArguments(replica, { timeline: timelineNumber, start: from, end: to });
     const { exitCode, stdout, stderr } = await operator.attempt(
       asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...rangeArgs),
     );
@@ -104,20 +99,15 @@ export async function hasOnlyAnalyzed(
   after: WalState | null,
 ): Promise<boolean> {
   if (before?.endPosition == null || after?.endPosition == null) return false;
-  const rangeArgs = [
-    `--timeline=${getCurrentTimeline(after)}`,
-    `--start=${formatWalPosition(before.endPosition)}`,
-    `--end=${formatWalPosition(after.endPosition)}`,
-  ];
+  const range = { timeline: getCurrentTimeline(after), start: before.endPosition, end: after.endPosition };
   const resourceManagers = ['Heap', 'Heap2', 'Sequence', 'Transaction'].map((kind) => `--rmgr=${kind}`);
   const records = await tryRead(
     operator.runWithLargeOutput(
       asPostgres(
         after.node,
         `${postgresBinFolder}/pg_waldump`,
-        `--path=${after.walFolder}`,
-        ...rangeArgs,
         ...resourceManagers,
+        ...listWalDumpArguments(after, range),
       ),
     ),
   );

@@ -1,8 +1,8 @@
 import type { Operator } from '../../../core/steps/step.ts';
-import { formatWalPosition } from '../observe/wal-position.ts';
 import { asPostgres, postgresBinFolder } from '../commands.ts';
 import { computeFork, type WalState, type WalFork, type WalTimeline } from './history.ts';
 import type { LiveWalState } from './read-wal-state.ts';
+import { listWalDumpArguments } from './wal-dump.ts';
 
 /**
  * Finds the fork: the last point that the write-ahead logs (WAL) of two replicas have in common. Returns null if they
@@ -66,12 +66,12 @@ async function compareRecords(
  */
 async function readFirstRecord(
   operator: Operator,
-  { node, walFolder }: WalState,
+  replica: WalState,
   { number, startPosition }: WalTimeline,
 ): Promise<string> {
-  const range = [`--timeline=${number}`, `--start=${formatWalPosition(startPosition)}`, '--limit=1'];
+  const range = listWalDumpArguments(replica, { timeline: number, start: startPosition });
   const { stdout } = await operator.attempt(
-    asPostgres(node, `${postgresBinFolder}/pg_waldump`, `--path=${walFolder}`, ...range),
+    asPostgres(replica.node, `${postgresBinFolder}/pg_waldump`, '--limit=1', ...range),
   );
   return /^rmgr: .*/m.exec(stdout)?.[0] ?? '';
 }

@@ -9,6 +9,7 @@ import { findFork } from './find-fork.ts';
 import { endsBeforeFork, getCurrentTimeline } from './history.ts';
 import { listWalSegments, queryWalState } from './read-wal-state.ts';
 import { describeUnreplicatedCommits, endOfWalError } from './unreplicated-commits.ts';
+import { listWalDumpArguments } from './wal-dump.ts';
 
 /** Prints the file of the test client's table as `DATABASE/FILE`, the form in which `pg_waldump` names it. */
 const testFilesQuery = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM pg_class c, pg_database d
@@ -72,6 +73,7 @@ async function proveOnlyTestWrites(operator: Operator, node: string, survivor: s
   const [oldestSegment] = segments;
   if (fork.historyIndex < state.history.length - 1 || forkSegment === undefined || oldestSegment === undefined)
     return false;
+  const end = (segments.at(-1) ?? oldestSegment).startPosition + state.segmentBytes;
   const testFiles = await queryEachDatabase(operator, node, testFilesQuery);
   const classifyFrom = async (start: bigint) => {
     const { exitCode, stdout, stderr } = await operator.attempt(
@@ -79,7 +81,7 @@ async function proveOnlyTestWrites(operator: Operator, node: string, survivor: s
         node,
         ...['bash', '-o', 'pipefail', '-c', classifyCommitsScript, 'bash', classifyCommitsProgram],
         ...[formatWalPosition(fork.position), testFiles.stdout.split(/\s+/).join(' ')],
-        ...[`--path=${state.walFolder}`, `--timeline=${timeline}`, `--start=${formatWalPosition(start)}`],
+        ...listWalDumpArguments(state, { timeline, start, end }),
       ),
     );
     return exitCode === 0 || endOfWalError.test(stderr) ? stdout.split('\n').filter((line) => line !== '') : [];

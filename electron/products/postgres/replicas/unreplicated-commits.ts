@@ -1,11 +1,11 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
 import type { Operator } from '../../../core/steps/step.ts';
-import { formatWalPosition } from '../observe/wal-position.ts';
 import { asPostgres, postgresBinFolder } from '../commands.ts';
 import { findFork } from './find-fork.ts';
 import { endsBeforeFork, type WalFork, type WalSegment, type WalState } from './history.ts';
 import { listWalSegments, type LiveWalState } from './read-wal-state.ts';
+import { listWalDumpArguments, type WalRange } from './wal-dump.ts';
 
 /**
  * Describes the commits that `replica` has and `otherReplica` lacks, as a sentence without its full stop, or returns
@@ -68,31 +68,23 @@ function listTimelinePartsAfterFork({ history }: WalState, fork: WalFork): reado
  */
 async function countCommitsInPart(
   operator: Operator,
-  { node, segmentBytes, walFolder }: WalState,
+  replica: WalState,
   part: TimelinePart,
   segments: readonly WalSegment[],
 ): Promise<number> {
   const [oldestSegment, newestSegment] = [segments[0], segments.at(-1)];
   if (oldestSegment === undefined || newestSegment === undefined) return 0;
-  const partEnd = part.end ?? newestSegment.startPosition + segmentBytes;
+  const partEnd = part.end ?? newestSegment.startPosition + replica.segmentBytes;
   if (partEnd <= part.start) return 0;
   // Count from the start of a segment, and subtract the commits before the part. The part can begin within a commit
   // record, which pg_waldump would skip if it started there.
   const segmentStart =
     segments.findLast((segment) => segment.startPosition < part.start)?.startPosition ?? oldestSegment.startPosition;
   const countUpTo = (end: bigint) =>
-    countCommits(operator, { node, walFolder, timeline: part.timeline, start: segmentStart, end });
+    countCommits(operator, replica, { timeline: part.timeline, start: segmentStart, end });
   const commitsBeforeEnd = segmentStart < partEnd ? await countUpTo(partEnd) : 0;
   const commitsBeforeStart = commitsBeforeEnd > 0 && segmentStart < part.start ? await countUpTo(part.start) : 0;
   return commitsBeforeEnd - commitsBeforeStart;
-}
-
-interface WalRange {
-  readonly node: string;
-  readonly walFolder: string;
-  readonly timeline: number;
-  readonly start: bigint;
-  readonly end: bigint;
 }
 
 /**
@@ -101,21 +93,11 @@ interface WalRange {
  */
 export const endOfWalError = /error in WAL record at|could not find a valid record after/;
 
-async function countCommits(operator: Operator, { node, walFolder, timeline, start, end }: WalRange): Promise<number> {
-  const rangeOptions = [
-    `--timeline=${timeline}`,
-    `--start=${formatWalPosition(start)}`,
-    `--end=${formatWalPosition(end)}`,
-  ];
+async function countCommits(operator: Operator, replica: WalState, range: WalRange): Promise<number> {
+  const { node } = replica;
+  const args = ['--rmgr=Transaction', '--stats=record', ...listWalDumpArguments(replica, range)];
   const { exitCode, stdout, stderr } = await operator.attempt(
-    asPostgres(
-      node,
-      `${postgresBinFolder}/pg_waldump`,
-      `--path=${walFolder}`,
-      ...rangeOptions,
-      '--rmgr=Transaction',
-      '--stats=record',
-    ),
+    asPostgres(node, `${postgresBinFolder}/pg_waldump`, ...args),
   );
   if (exitCode !== 0 && !endOfWalError.test(stderr))
     throw new LabError('source/unreadable', `The write-ahead log of ${node} cannot be read.`, { detail: stderr });
