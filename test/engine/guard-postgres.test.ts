@@ -35,6 +35,7 @@ it('does not rewind an old primary that got a write of the user during a drill',
 it('lets an old primary follow without force if only the rows of a drill are lost', async () => {
   await lab.do('do', 'rejoin', 'node-1', '--set', 'force=true', '--yes');
   const old = getLeaderNodeName(await lab.healthy());
+  await sql(old, 'CREATE TABLE kept AS SELECT 1');
   const { writes } = await quorateJson<DrillView>('drill', lab.name, '--fault', 'cut');
   expect(writes.lost).not.toEqual([]);
   // With so many preallocated segments, one of them is likely to be the first entry of the folder.
