@@ -14,5 +14,5 @@ it('holds back the symptom of a cut that may not be listed yet, but only just af
     return (excuse === null ? view : applyExcuse(view, excuse)).warnings.length;
   };
   const cut = linkFaultBetween(2, 3);
-  expect([countAt(0, []), countAt(1000, cut), countAt(4000, cut)]).toEqual([1, 0, 1]);
+  expect([countAt(0, []), countAt(1000, cut), countAt(4500, cut), countAt(7000, cut)]).toEqual([1, 0, 0, 1]);
 });

@@ -5,7 +5,7 @@ import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
 import type { Excuse } from './excuse.ts';
 
 /** How long the engine takes to list the last link of a change after the first, on a busy machine. */
-const listingMs = 2000;
+const listingMs = 5000;
 
 /**
  * Excuses the symptoms of links that are already cut, but not listed yet, because each node's faults come separately.
