@@ -87,7 +87,8 @@ config:
   check: |
     scratch=$(mktemp -d)
     valkey-server /var/lib/quorate/config.conf --port 0 --unixsocket "$scratch/socket" --dir "$scratch" --requirepass '' >"$scratch/log" 2>&1 &
-    trap 'kill -KILL $! 2>/dev/null || :; rm -rf "$scratch"' EXIT
+    # Bash would report the killed job, and the last line of errors is the reason.
+    trap 'exec 2>/dev/null; kill -KILL $! || :; rm -rf "$scratch"' EXIT
     until [ -S "$scratch/socket" ] && known=$(valkey-cli -e -s "$scratch/socket" CONFIG GET $keys 2>/dev/null); do
       kill -0 $! 2>/dev/null && ((SECONDS < 30)) || { tail -n 2 "$scratch/log" | paste -sd ' ' >&2; exit 1; }
       sleep 0.05
