@@ -1,6 +1,7 @@
 import { expect } from '@playwright/test';
 import { LabError } from '../../shared/errors.ts';
 import type { LayerReview } from '../../shared/model/layer.ts';
+import { LabPage } from './lab-page.ts';
 import type { ScreenServer } from './lab/screen-server.ts';
 import { healthy, openView } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
@@ -47,4 +48,25 @@ test('a deploy shows its layer, Enter cancels, and it continues after the approv
   await question.getByRole('button', { name: 'Approve' }).click();
   await expect.poll(() => server.calls.filter(({ name }) => name === 'lab.deploy').length).toBe(3);
   expect(listApprovals()).toEqual([layerToApprove]);
+});
+
+test('a rollout starts from the layer of the lab, and only after its caution', async ({ page }) => {
+  const plain = labView(healthy);
+  const view = { ...plain, request: { ...plain.request, ...layerToApprove } };
+  const listInputs = (call: string) => server.calls.filter(({ name }) => name === call).map(({ input }) => input);
+  const server: ScreenServer = await openView(page, view, {
+    'recipe.list': () => [recipe],
+    'action.caution': () => ({ caution: 'A node that does not work again goes back to its earlier image.' }),
+    'lab.action': () => new Promise(() => undefined),
+  });
+  await new LabPage(page).ofLab('Roll onto a layer…');
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('button', { name: 'Continue' }).click();
+  await expect(dialog).toContainText('goes back to its earlier image');
+  await dialog.getByLabel('Packages', { exact: true }).fill('');
+  await dialog.getByRole('button', { name: 'Continue' }).click();
+  expect(listInputs('lab.action')).toEqual([]);
+  await dialog.getByRole('button', { name: 'Roll all nodes' }).click();
+  const request = { lab: view.name, action: 'upgrade', settings: { layer: '/home/user/image', packages: 'none' } };
+  await expect.poll(() => listInputs('lab.action')).toEqual([request]);
 });

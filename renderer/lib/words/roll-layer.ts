@@ -5,7 +5,7 @@ export const rollLayerWords = {
     paletteTitle: (lab: string) => `Roll ${lab} onto a layer…`,
     keywords: 'upgrade packages image build patch',
     title: (lab: string) => `Roll ${lab} onto a layer`,
-    lead: 'Each node restarts on an image with these packages and this build, and keeps its own files.',
+    lead: 'Each node restarts with these packages and this build, and keeps its own files.',
     node: { title: 'Node', help: 'With all nodes, the leaders go last, while a client on each node writes.' },
     allNodes: 'all nodes',
     cautionTitle: 'Before you go on',
