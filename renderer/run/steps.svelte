@@ -204,6 +204,9 @@
     {:else if loadError !== undefined}
       <div class="stopped two" role="alert">
         <p><RichText text={loadError.message} /></p>
+        {#if loadError.detail && !run.steps.some(({ error }) => error?.detail === loadError.detail)}
+          <pre class="listing">{loadError.detail}</pre>
+        {/if}
         {#if loadError.fix}<p class="sub"><RichText isAdvice text={loadError.fix} /></p>{/if}
       </div>
     {/if}

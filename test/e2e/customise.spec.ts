@@ -8,7 +8,7 @@ import { LabPage } from './lab-page.ts';
 
 const app = useApp();
 
-function writeFile(name: string, text: string): string {
+function writeFile(name: string, text: string | Buffer): string {
   const path = test.info().outputPath(name);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
@@ -47,6 +47,15 @@ test('the card says why data was not loaded, and that the lab runs without it', 
   await expect(stepsOf(page).getByRole('alert')).toContainText(/syntax error.*runs without that data/s, {
     timeout: 120_000,
   });
+});
+
+test('the card names the line that is not UTF-8', async ({ page }) => {
+  const name = await openAdvanced(page);
+  const dump = Buffer.from("CREATE TABLE t (a text);\nINSERT INTO t VALUES ('café');\n", 'latin1');
+  await page.getByLabel('Data', { exact: true }).fill(writeFile('old.sql', dump));
+  await page.getByRole('button', { name: `Deploy ${name}` }).click();
+  await expect(stepsOf(page).getByRole('alert')).toContainText('old.sql:2: invalid byte', { timeout: 120_000 });
+  await page.screenshot({ path: test.info().outputPath('card.png') });
 });
 
 test('the dialog shows a new layer, and builds it once it is approved', async ({ page }) => {
