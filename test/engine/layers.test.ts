@@ -179,7 +179,7 @@ test.for([
 await describeOnOtherEngine('podman', ['etcd'], (other) => {
   test('builds a layer, leaves nothing of a failed one, and upgrades', long, async () => {
     const options = ['--nodes', '1', '--package', createPackage(), '--layer', createLayer('first')];
-    const lab = await deployOperatedLab('ly-podman', 'etcd', ...options);
+    const lab = await deployOperatedLab('ly-podman', 'etcd', ...options, '--config', 'max-txn-ops=1');
     await lab.read('node-1', 'test -s /opt/mine; etcdctl put key value');
     const upgrade = (layer: string) => quorate('do', lab.name, 'upgrade', '--set', `layer=${layer}`, '--yes');
     const listObjects = async () =>
@@ -189,5 +189,7 @@ await describeOnOtherEngine('podman', ['etcd'], (other) => {
     expect(await listObjects()).toBe(before);
     expect(await upgrade(createLayer('second'))).toMatchObject({ exitCode: 0 });
     expectWrites(await lab.read('node-1', 'etcdctl get key --print-value-only; cat /opt/name')).toBe('value\nsecond');
+    const { stderr } = await lab.sh('node-1', String.raw`printf '\nput a 1\nput b 2\n\n\n' | etcdctl txn`);
+    expect(stderr).toContain('too many operations');
   });
 });
