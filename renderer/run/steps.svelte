@@ -315,4 +315,9 @@
     font: var(--regular) var(--t-12) var(--sans);
     overflow-wrap: anywhere;
   }
+  .stopped .listing {
+    margin: 6px 0;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
 </style>
