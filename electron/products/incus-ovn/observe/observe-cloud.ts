@@ -69,10 +69,10 @@ class CloudWatch implements ProductWatch {
       uplinkBridges: this.#readUplinkBridges(),
     };
     const knownWarnings = [...observations.warnings, ...listCloudDiagnoses(facts, hasPersisted)];
+    // A cut comes before the products' warnings, because those that it explains are dropped later.
     const findCause = (path: ExpectedPath) =>
       this.#findAbsentHost(path) ??
-      findTrafficCause(path, getOutcome(path), knownWarnings) ??
-      (this.#isCut(path) ? cutLinks : undefined);
+      (this.#isCut(path) ? cutLinks : findTrafficCause(path, getOutcome(path), knownWarnings));
     const { traffic, warnings } = judgeTraffic({ lab: request.name, paths, getOutcome, findCause }, hasPersisted);
     this.#hasTestedPaths ||=
       this.lab.getSettledMs() > 0 && nodes.names.every((node) => this.#sources.get(node)?.settled !== false);

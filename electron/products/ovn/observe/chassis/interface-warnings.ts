@@ -38,6 +38,8 @@ export function listInterfaceDiagnoses(
       fix: `Correct the interface, or delete its port with \`${formatShellLine(['ovs-vsctl', 'del-port', name])}\`.`,
       node,
       subjects: [name],
+      // Another program owns that device. After a crash, its old port stays until that program has started again.
+      ...(use === 'attached' && { isCauseUnknown: true as const }),
       ...(tunnelWarning && (use === 'tunnel' || use === 'underlay') && { followsFrom: toReference(tunnelWarning) }),
     })),
     ...(downNames.length === 0 ? [] : [downWarning]),

@@ -208,6 +208,11 @@ test('passes on the errors of interfaces, and a workload that is down', () => {
   ]);
 });
 
+test("does not claim to know why another program's device is missing", () => {
+  const interfaces = [{ ...device('veth1', 'attached', 0), error: 'No such device' }];
+  expect(firstWarnings({ third: { interfaces } }, 0)?.found).toMatchObject([{ isCauseUnknown: true }]);
+});
+
 test('says that the tunnels to a further address of a chassis are not tested', () => {
   const third = { settings: settingsWith({ 'ovn-encap-ip': '10.1.0.99,10.1.0.1' }) };
   expect(firstWarnings({ third }, 0)?.found).toMatchObject([{ informational: true, subjects: ['10.1.0.99'] }]);
