@@ -22,6 +22,9 @@ import { shouldFormCluster } from '../recipes/by-hand.ts';
 import { FormingWatch, listNodesJoinedByHand } from '../forming/forming-watch.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
+/** Well below the timeout of an inspection, so that the files of absent servers can still be read within it. */
+const firstResponsesMs = 4000;
+
 /**
  * Reads what this process and others have recorded about a lab. Each entry is optional. Without it, the source that
  * needs it is not created.
@@ -75,6 +78,7 @@ export class LabObservers {
   /** Follows the steps of forming by hand. It is null until the lab has a node that the user joins. */
   formingWatch: FormingWatch | null = null;
   #hasFirstResponses = false;
+  readonly #createdAt: Millis;
 
   constructor(
     private readonly dependencies: LabObserverDependencies,
@@ -83,6 +87,7 @@ export class LabObservers {
     private readonly onChange: () => void,
   ) {
     const { lab, engine, records, now } = dependencies;
+    this.#createdAt = now();
     const { findSnapshotInProgress, watchHistory } = records;
     this.productObserver = recipe.observe({
       request: resources.request,
@@ -117,9 +122,13 @@ export class LabObservers {
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
   }
 
-  /** False until the product's observer has first settled. Before that, each server seems to be down. */
+  /**
+   * False until the product's observer has first settled, because each server seems to be down before that. One source
+   * that hangs does not keep it false for long.
+   */
   get hasFirstResponses(): boolean {
-    return (this.#hasFirstResponses ||= this.productObserver.isSettled());
+    const isOverdue = this.dependencies.now() - this.#createdAt > firstResponsesMs;
+    return (this.#hasFirstResponses ||= isOverdue || this.productObserver.isSettled());
   }
 
   /** Whether every source has responded or timed out. */

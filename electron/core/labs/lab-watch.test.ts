@@ -214,3 +214,14 @@ test('reads the files of absent servers only once the observer has its first res
   lab.script.update({});
   await vi.waitFor(() => expect(lab.script.readNodes).toContain('node-2'));
 });
+
+test('reads them after a few seconds, even if a source never settles', async () => {
+  await lab.labs.listSummaries();
+  lab.script.settled = false;
+  lab.script.update({ databases: [cluster(['up', 'silent'])] });
+  vi.useFakeTimers();
+  lab.watch();
+  await vi.advanceTimersByTimeAsync(5000);
+  lab.script.update({});
+  await vi.waitFor(() => expect(lab.script.readNodes).toContain('node-2'));
+});

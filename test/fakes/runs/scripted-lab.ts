@@ -79,7 +79,7 @@ export class ScriptedLab {
   readonly engine = new FakeEngine();
   readonly script = new ScriptedRecipe();
   readonly recipes: ReadonlyMap<string, Recipe> = new Map([['r', this.script.recipe]]);
-  readonly labs = new Labs({ engine: this.engine, recipes: this.recipes });
+  readonly labs = new Labs({ engine: this.engine, recipes: this.recipes, now: () => Date.now() });
   readonly #ids = new Map<string, string>();
 
   private constructor() {

@@ -62,8 +62,12 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     return { source: 'microovnd', observedAt: source.lastAnswerAt, answers: true };
   }
 
+  /** Without a quorum, the daemon only fails after a long wait. */
   get settled(): boolean {
-    return this.#statusPoller.settled;
+    if (this.#statusPoller.settled) return true;
+    const voters = this.members.filter(({ member }) => member.role === 'voter');
+    const runningVoters = voters.filter(({ member }) => this.lab.nodes.runningNames.includes(member.name));
+    return voters.length > 0 && 2 * runningVoters.length <= voters.length;
   }
 
   /** Reads the statuses again if members have changed, or a node has started or stopped responding. */
