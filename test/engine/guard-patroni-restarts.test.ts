@@ -15,8 +15,9 @@ it('advises waiting, and no erasure, while Patroni restarts the old primary', as
     `cd /usr/lib/postgresql/17/bin && mkdir held && ln -s $PWD/p* held/ && rm held/postgres && touch /tmp/hold &&
     printf '%s\\n' '#!/bin/sh' 'case $1 in -D) while [ -e /tmp/hold ]; do sleep 0.2; done ;; esac' \\
       "exec $PWD/postgres \\"\\$@\\"" >held/postgres && chmod +x held/postgres &&
-    sed -i "s|^postgresql:|&\\n  bin_dir: $PWD/held|" /etc/patroni/config.yml && systemctl reload patroni &&
-    until grep -q 'Reloading PostgreSQL\\|nothing to reload' /var/log/services/patroni/current; do sleep 0.2; done`,
+    sed -i "s|^postgresql:|&\\n  bin_dir: $PWD/held|" /etc/patroni/config.yml &&
+    log=/var/log/services/patroni/current && earlier=$(wc -l <$log) && systemctl reload patroni &&
+    until sed 1,"$earlier"d $log | grep 'Reloading PostgreSQL\\|nothing to reload'; do sleep 0.2; done`,
   );
   await lab.on('node-2', 'patronictl switchover --force --leader node-1 --candidate node-2');
 
