@@ -12,10 +12,10 @@ it('advises waiting, and no erasure, while Patroni restarts the old primary', as
   // Patroni normally starts the server within seconds. This holds the start back until the file is gone.
   await lab.on(
     'node-1',
-    `cd /usr/lib/postgresql/17/bin && mkdir held && ln -s $PWD/p* held/ && rm held/postgres && touch /tmp/hold &&
+    `cd /usr/lib/postgresql/17/bin && mkdir held && touch /tmp/hold &&
     printf '%s\\n' '#!/bin/sh' 'case $1 in -D) while [ -e /tmp/hold ]; do sleep 0.2; done ;; esac' \\
       "exec $PWD/postgres \\"\\$@\\"" >held/postgres && chmod +x held/postgres &&
-    sed -i "s|^postgresql:|&\\n  bin_dir: $PWD/held|" /etc/patroni/config.yml &&
+    sed -i "s|^postgresql:|&\\n  bin_name: { postgres: $PWD/held/postgres }|" /etc/patroni/config.yml &&
     log=/var/log/services/patroni/current && earlier=$(wc -l <$log) && systemctl reload patroni &&
     until sed 1,"$earlier"d $log | grep 'Reloading PostgreSQL\\|nothing to reload'; do sleep 0.2; done`,
   );
