@@ -23,7 +23,8 @@ test('a lab whose recipe has no actions has no menu for them', async ({ page }) 
   const view = lxdView({ nodes: 3 });
   await openView(page, { ...view, request: { ...view.request, recipe: 'microovn' } });
   await page.getByRole('button', { name: 'More about lxd-1' }).click();
-  await expect(page.getByRole('menuitem').first()).toHaveText('Show as script…');
+  await expect(page.getByRole('menuitem', { name: 'Show as script…' })).toBeVisible();
+  await expect(page.getByRole('menuitem', { name: 'Actions' })).toHaveCount(0);
 });
 
 test('an action can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
