@@ -48,7 +48,7 @@ test('patroni: a paused cluster refuses a replacement, and recovers with a node 
   await quorateOk('do', lab.name, 'synchronous', '--set', 'strict=true');
   await lab.read('node-1', `psql -c "ALTER ROLE replicator PASSWORD 'changed'"`);
   await lab.refuses(/password authentication failed/, 'member', 'replace', lab.name, 'node-3', '--yes');
-  const edit = `s/replicator, password: .*/replicator, password: changed }/; s/jit: .*/work_mem: 7MB/`;
+  const edit = `s/replicator, password: .*/replicator, password: changed }/; s/^  parameters:$/&\\n    work_mem: 7MB/`;
   for (const node of nodes) await lab.read(node, `sed -i '${edit}' /etc/patroni/config.yml; systemctl reload patroni`);
   await quorateOk('do', lab.name, 'pause');
   await lab.refuses(/paused/, 'member', 'replace', lab.name, 'node-3', '--yes');
