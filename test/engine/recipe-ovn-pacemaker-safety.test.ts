@@ -1,5 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeMissingPacemakerHealth } from '../../electron/products/ovn/pacemaker/health.ts';
+import {
+  describeMissingPacemakerHealth,
+  describeMissingPromotion,
+  listPromotedNodes,
+} from '../../electron/products/ovn/pacemaker/health.ts';
 import { expectRunFailure } from './failure-of.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 import { expectWrites } from './expect-safe.ts';
@@ -48,4 +52,15 @@ it('keeps what was written while no backup replicated, when that is repaired', a
   await lab.nbctl(await lab.promoted(), 'create', 'Address_Set', 'name=meanwhile');
   await lab.action('mend-notify');
   expectWrites(await lab.nbctl(await lab.promoted(), 'list', 'Address_Set')).toContain('meanwhile');
+  expect(await lab.promoted()).toBe(backup);
+});
+
+it('refuses that repair if a backup has the only copy of a write', async () => {
+  await lab.action('silent-notify');
+  await lab.nbctl(backup, 'create', 'Address_Set', 'name=stranded');
+  await lab.output(active, `pcs resource move ovndb_servers-master ${active} --promoted --wait=60`);
+  await lab.waitFor((view) => (listPromotedNodes(view).join() === active ? describeMissingPromotion(view) : 'waiting'));
+  const { message } = await expectRunFailure(lab.open, lab.open.runs.startAction(name, { action: 'mend-notify' }));
+  expect(message).toContain('Address_Set stranded');
+  expect((await lab.look()).warnings.map(({ code }) => code)).toContain('resource/silent-notify');
 });

@@ -54,6 +54,13 @@ describe('the actions of Pacemaker', () => {
     expect(listPacemakerCommands(plan(id, node, settings))).toEqual(expected);
   });
 
+  it.each(['silent-notify', 'mend-notify'])('%s leaves the promoted servers running', (id) => {
+    expect(listPacemakerCommands(plan(id)).filter((line) => /pcs resource (?!meta)/.test(line))).toEqual([
+      'node-1: pcs resource restart ovndb_servers-master node-2 --wait=60',
+      'node-1: pcs resource restart ovndb_servers-master node-3 --wait=60',
+    ]);
+  });
+
   it('run on a node with Pacemaker, except for the start of the cluster', () => {
     expect(
       listPacemakerCommands(plan('standby', 'node-3', {}, buildViewWithPacemakerNodes('node-2', 'node-3'))),

@@ -1,7 +1,12 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import type { Step } from '../../../../core/steps/step.ts';
+import { buildGuardSteps } from '../../../../core/recipes/guard/guard.ts';
+import { forceParameter, getActionConsent } from '../../../../core/recipes/losses.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
+import { ovsdbReplicaComparer } from '../../ovsdb-replica-comparer.ts';
 import { ovndbClone, pcs, ovndbResource } from '../commands.ts';
 import { listPromotedNodes, describeMissingPacemakerHealth } from '../health.ts';
 import { getPacemakerSettings } from '../settings.ts';
@@ -72,14 +77,16 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
     info: {
       id: 'silent-notify',
       title: 'Set notify where it has no effect',
-      help: 'Sets notify on the resource instead of the clone, as `pcs resource create … promotable meta notify=true` does. `pcs status` looks fine, but no backup replicates. Restarts the databases.',
+      help: 'Sets notify on the resource instead of the clone, as `pcs resource create … promotable meta notify=true` does. `pcs status` looks fine, but no backup replicates. Restarts the backups.',
       group: 'Failures',
       on: 'lab',
       parameters: [],
-      loses: 'Writes are refused while the databases restart.',
     },
     plan: (actionRequest) => {
       const controlNode = chooseControlNode(actionRequest);
+      const backups = listBackupNodes(actionRequest.view);
+      if (backups.length === 0)
+        throw new LabError('input/invalid', 'No node runs a backup of a promoted server, so notify changes nothing.');
       const isRoleMismatch = ({ code }: { readonly code: string }) => code === 'resource/role-differs';
       const unmet = (view: LabView) => (view.warnings.some(isRoleMismatch) ? null : 'there is no difference yet');
       const describeResult = (view: LabView) => view.warnings.find(isRoleMismatch)?.message ?? '';
@@ -90,7 +97,7 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
             pcs(controlNode, `resource meta ${ovndbResource} notify=true`),
           ],
         ]),
-        restartDatabasesStep(controlNode),
+        restartBackupsStep(controlNode, backups),
         commandsStep('status', 'Show the status that an operator sees', [[nodeCommand(controlNode, 'crm_mon', '-1')]]),
         waitForEffectStep(
           controlNode,
@@ -105,11 +112,10 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
     info: {
       id: 'mend-notify',
       title: 'Set notify on the clone',
-      help: 'Reverts "Set notify where it has no effect": backups are told which server was promoted, and replicate from it. Restarts the databases.',
+      help: 'Reverts "Set notify where it has no effect": backups are told which server was promoted, and replicate from it. Restarts the backups.',
       group: 'Failures',
       on: 'lab',
-      parameters: [],
-      loses: 'Writes are refused while the databases restart.',
+      parameters: [forceParameter],
     },
     plan: (actionRequest) => {
       const controlNode = chooseControlNode(actionRequest);
@@ -117,29 +123,44 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       if (members.length === 0) throw new LabError('source/silent', 'The members of the cluster are unknown.');
       const unmet = (view: LabView) => describeMissingPacemakerHealth(view, members);
       const describeResult = (view: LabView) => `${listPromotedNodes(view).join()} is promoted`;
+      const backups = listBackupNodes(actionRequest.view);
+      // After a failover, a backup can be the former active server, whose writes nobody has replicated.
+      const changes = (actionRequest.view?.databases ?? [])
+        .filter(({ promotedBy }) => promotedBy !== undefined)
+        .flatMap((database) => backups.map((node) => ({ kind: 'erase', database, node }) as const));
+      const consent = getActionConsent('mend-notify', actionRequest);
       return [
+        ...buildGuardSteps('compare', { changes, comparer: ovsdbReplicaComparer, consent }),
         commandsStep('notify', 'Move notify from the resource to the clone', [
           [
             pcs(controlNode, `resource meta ${ovndbResource} notify=`),
             pcs(controlNode, `resource meta ${ovndbClone} notify=true`),
           ],
         ]),
-        restartDatabasesStep(controlNode),
+        ...(backups.length === 0 ? [] : [restartBackupsStep(controlNode, backups)]),
         waitForEffectStep(controlNode, 'Wait until every backup replicates', unmet, describeResult),
       ];
     },
   },
 ];
 
-const restartDatabasesStep = (controlNode: string) =>
+/** Lists the online members that are not promoted. Empty while no member is promoted. */
+function listBackupNodes(view: LabView | null): readonly string[] {
+  const promotedNodes = view === null ? [] : listPromotedNodes(view);
+  if (view === null || promotedNodes.length === 0) return [];
+  return view.members
+    .filter(({ name, status }) => status === 'online' && !promotedNodes.includes(name))
+    .map(({ name }) => name);
+}
+
+/**
+ * A backup learns at its start whom to replicate from. The active server keeps running: after a restart of all servers,
+ * their scores are equal, and Pacemaker can promote one that lacks writes.
+ */
+const restartBackupsStep = (controlNode: string, backups: readonly string[]): Step =>
   commandsStep(
     'restart',
-    'Restart the databases',
-    [
-      [
-        pcs(controlNode, `resource disable ${ovndbResource} --wait=60`),
-        pcs(controlNode, `resource enable ${ovndbResource} --wait=60`),
-      ],
-    ],
-    { timeout: 150_000 },
+    `Restart the ${plural(backups.length, 'backup', 'backups')} on ${formatList(backups)}`,
+    [backups.map((node) => pcs(controlNode, `resource restart ${ovndbClone}`, node, '--wait=60'))],
+    { timeout: 75_000 * backups.length },
   );
