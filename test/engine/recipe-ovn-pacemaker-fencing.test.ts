@@ -95,6 +95,8 @@ it('blocks the failover while a paused node cannot be fenced, until somebody con
   // The request has waited in the switch, so the wrong confirmation causes no split brain.
   await lab.act(promoted, 'resume');
   await lab.waitFor(({ nodes }) => (nodes.some(({ state }) => state === 'stopped') ? null : `${promoted} is on`));
+  // An attempt that was under way fails after the confirmation, and Pacemaker then lists it as the latest event.
+  await lab.output(backup, 'pcs stonith history cleanup');
   await lab.act(promoted, 'start');
   await waitUntilHealthy();
 }, 300_000);
