@@ -186,6 +186,12 @@ test('a refused client is no outage of a database that shares its logins either,
   expect([database.outage, warnings]).toEqual([undefined, []]);
 });
 
+test('a configured address is tried over the network, as the usual one is', async () => {
+  const configured = { getConfiguredAddress: () => 'tcp:other' };
+  const { database } = await probing(() => null, {}, noLinks, undefined, configured).after(5000);
+  expect(database.clientCheck).toEqual({ from: 'node-2', address: 'tcp:other', works: true });
+});
+
 test('a wrong address stays wrong for the other clients when one is repaired', async () => {
   let wrong = names;
   const attempt = ({ address }: ClientAttempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);

@@ -307,12 +307,11 @@ class ClientPaths implements ObserverPart {
    */
   #listTargetClients(target: ClientTarget): readonly string[] {
     if (target.loginOwnerNode !== undefined) return [target.loginOwnerNode];
-    if (target.clientsWithThisAddress !== undefined) return target.clientsWithThisAddress;
-    const usesUsualAddress = (clientNode: string) => this.#getConfiguredAddress(clientNode, target) === undefined;
-    const preferredClients = this.#listPreferredClients(target.node).filter(usesUsualAddress);
-    return preferredClients.length > 0
-      ? preferredClients
-      : this.#listPossibleClients(target.node).filter(usesUsualAddress);
+    const usesAddress = (clientNode: string) =>
+      target.clientsWithThisAddress?.includes(clientNode) ??
+      this.#getConfiguredAddress(clientNode, target) === undefined;
+    const preferredClients = this.#listPreferredClients(target.node).filter(usesAddress);
+    return preferredClients.length > 0 ? preferredClients : this.#listPossibleClients(target.node).filter(usesAddress);
   }
 
   /**
