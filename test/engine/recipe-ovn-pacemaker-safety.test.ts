@@ -55,12 +55,14 @@ it('keeps what was written while no backup replicated, when that is repaired', a
   expect(await lab.promoted()).toBe(backup);
 });
 
-it('refuses that repair if a backup has the only copy of a write', async () => {
+it('refuses that repair, and a removal, if a backup has the only copy of a write', async () => {
   await lab.action('silent-notify');
   await lab.nbctl(backup, 'create', 'Address_Set', 'name=stranded');
   await lab.output(active, `pcs resource move ovndb_servers-master ${active} --promoted --wait=60`);
   await lab.waitFor((view) => (listPromotedNodes(view).join() === active ? describeMissingPromotion(view) : 'waiting'));
   const { message } = await expectRunFailure(lab.open, lab.open.runs.startAction(name, { action: 'mend-notify' }));
   expect(message).toContain('Address_Set stranded');
+  const removal = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, backup, false));
+  expect(removal.message).toContain('Address_Set stranded');
   expect((await lab.look()).warnings.map(({ code }) => code)).toContain('resource/silent-notify');
 });

@@ -28,7 +28,7 @@ import { pacemakerHealthStep, describeUnsyncedServers, describeMissingPromotion 
 import { pacemakerSwitchoverGuardSteps } from './switchover-guard.ts';
 import { pacemakerMember } from './nodes.ts';
 import { getPacemakerSettings } from './settings.ts';
-import { staleTakeoverGuardSteps } from './takeover.ts';
+import { backupEraseGuardSteps, staleTakeoverGuardSteps } from './takeover.ts';
 import { assertClusterStateKnown } from './unresponsive.ts';
 import { assertCanIssueCertificate, assertNotCertificateAuthority, pacemakerTlsSteps } from './tls.ts';
 import { sortByConnectivity } from '../../../core/recipes/across-cuts.ts';
@@ -205,6 +205,7 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
   const remainingMembers = [...corosyncNodes].filter((name) => name !== node);
   return [
     ...pacemakerSwitchoverGuardSteps(view, { from: node }, getRemovalConsent(lab)),
+    ...backupEraseGuardSteps(view, [node], getRemovalConsent(lab)),
     ...(isMember
       ? [
           commandsStep(

@@ -1,5 +1,6 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
 import { buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
@@ -57,10 +58,13 @@ export function findPromotingConstraints(
  * node-2 has missed.
  * - `findTakeoverLoss` describes that loss, or returns null if no constraint would cause it. The guard calls node-1 the
  *   `source` of the writes, and node-2, whose data would remain, the `survivor`.
+ * - `hasNoUniqueWrites` distrusts a backup that responds but does not replicate: it can be a former active server.
  * - `wasPromoted` lets the guard find the last active node while no server is active.
  */
 export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   ...ovsdbReplicaComparer,
+  hasNoUniqueWrites: (_operator, _database, { answers, leads }, primary) =>
+    Promise.resolve(!answers && leads !== true && primary !== undefined),
   wasPromoted: async (operator, node) => {
     const cibXml = await tryReadNodeFile(operator, node, cibFile);
     // The resource agent records the node that it has promoted in this property.
@@ -109,4 +113,24 @@ export function staleTakeoverGuardSteps(
   });
   const title = 'Check that no constraint promotes an old copy';
   return buildGuardSteps('constraints', { changes, comparer: createPacemakerComparer(view.name), consent }, title);
+}
+
+/**
+ * Returns the guard steps for a change that erases the backups on these nodes. The steps refuse the change if one of
+ * them has the only copy of a write.
+ */
+export function backupEraseGuardSteps(
+  view: LabView | null,
+  nodes: readonly string[],
+  consent: LossConsent,
+): readonly Step[] {
+  if (view === null) return [];
+  const changes = view.databases
+    .filter((database) => database.promotedBy !== undefined && getQuorum(database).leader !== null)
+    .flatMap((database) =>
+      database.replicas
+        .filter(({ node, answers, leads }) => nodes.includes(node) && answers && leads === false)
+        .map(({ node }) => ({ kind: 'erase', database, node }) as const),
+    );
+  return buildGuardSteps('backups', { changes, comparer: createPacemakerComparer(view.name), consent });
 }

@@ -2,14 +2,13 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../core/steps/step.ts';
-import { buildGuardSteps } from '../../../../core/recipes/guard/guard.ts';
 import { forceParameter, getActionConsent } from '../../../../core/recipes/losses.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
-import { ovsdbReplicaComparer } from '../../ovsdb-replica-comparer.ts';
 import { ovndbClone, pcs, ovndbResource } from '../commands.ts';
 import { listPromotedNodes, describeMissingPacemakerHealth } from '../health.ts';
 import { getPacemakerSettings } from '../settings.ts';
+import { backupEraseGuardSteps } from '../takeover.ts';
 import { describeUnresponsivePacemaker } from '../unresponsive.ts';
 import { requireClusterMember, waitForEffectStep, chooseControlNode } from './members.ts';
 
@@ -124,13 +123,8 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       const unmet = (view: LabView) => describeMissingPacemakerHealth(view, members);
       const describeResult = (view: LabView) => `${listPromotedNodes(view).join()} is promoted`;
       const backups = listBackupNodes(actionRequest.view);
-      // After a failover, a backup can be the former active server, whose writes nobody has replicated.
-      const changes = (actionRequest.view?.databases ?? [])
-        .filter(({ promotedBy }) => promotedBy !== undefined)
-        .flatMap((database) => backups.map((node) => ({ kind: 'erase', database, node }) as const));
-      const consent = getActionConsent('mend-notify', actionRequest);
       return [
-        ...buildGuardSteps('compare', { changes, comparer: ovsdbReplicaComparer, consent }),
+        ...backupEraseGuardSteps(actionRequest.view, backups, getActionConsent('mend-notify', actionRequest)),
         commandsStep('notify', 'Move notify from the resource to the clone', [
           [
             pcs(controlNode, `resource meta ${ovndbResource} notify=`),
