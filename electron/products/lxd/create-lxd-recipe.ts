@@ -66,8 +66,9 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
       // delayed link many times. This weight lengthens the timeouts of writes accordingly.
       linkDelayFactor: 5,
       // The daemon restarts after the kill. Unlike `systemctl`, this command also works in nodes with an older image.
+      // The brackets keep the pattern from matching the shell that runs the command.
       buildKillServerCommand: (node) =>
-        nodeCommand(node, 'pkill', '-KILL', '-f', `${dialect.daemonProcessName} --group`),
+        nodeCommand(node, 'pkill', '-KILL', '-f', `${dialect.daemonProcessName} --grou[p]`),
     },
     listTimers: () => listLxdTimers(dialect),
     troubles: withSolutions(buildLxdTroubles(dialect), buildLxdSolutions(dialect)),
