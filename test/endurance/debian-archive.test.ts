@@ -33,6 +33,8 @@ async function build(parentTag: string, ...lines: readonly string[]): Promise<st
   // The tag is also a label, so that no step comes from the cache.
   const tag = createOwnTag();
   const olderPackages = await readFile(join(imagesFolder, 'node', 'older', 'older-packages'));
+  const installPackages = await readFile(join(imagesFolder, 'server', 'build', 'sbin', 'install-packages'));
+  const installSettings = await readFile(join(imagesFolder, 'server', 'build', 'etc', 'install-packages.conf'));
   const pack = (parent: string) =>
     packTar([
       {
@@ -41,6 +43,8 @@ async function build(parentTag: string, ...lines: readonly string[]): Promise<st
         mode: 0o644,
       },
       { path: 'older-packages', content: olderPackages, mode: 0o755 },
+      { path: 'install-packages', content: installPackages, mode: 0o755 },
+      { path: 'install-packages.conf', content: installSettings, mode: 0o644 },
     ]);
   await buildWithArchiveFallback(engine.images, { tag, parentTag, pack }, recordLine, signal);
   return tag;
@@ -112,7 +116,12 @@ it("installs incus-next's backports on a pulled base image", async () => {
 
 it('lets older-packages install from archived backports, and takes the rest from the mirror', async () => {
   proxy.losses = { goneFromMirrors: /bookworm-backports|bpo12/ };
-  await build(baseTag, 'COPY older-packages /usr/local/sbin/', 'RUN older-packages bookworm-backports libbpf1');
+  await build(
+    baseTag,
+    'COPY older-packages install-packages /usr/local/sbin/',
+    'COPY install-packages.conf /usr/local/etc/',
+    'RUN older-packages bookworm-backports libbpf1',
+  );
   expectFromArchive(/\/libbpf1_.*bpo12.*\.deb$/);
   expect(proxy.archivedPaths.filter((path) => path.includes('trixie'))).toEqual([]);
 });

@@ -13,6 +13,7 @@ beforeAll(buildCli, 300_000);
 /** The options for the smallest lab of those recipes that refuse a plain one with a single node. */
 const smallestLabs: Readonly<Record<string, readonly string[]>> = {
   'ovn-pacemaker': ['--nodes', '2'],
+  'incus-ovn': ['--nodes', '1', '--allow', 'containers'],
   valkey: ['--nodes', '1', '--set', 'quorum=1'],
 };
 
@@ -36,7 +37,7 @@ for (const [recipe, ...settings] of labs)
   it(`root is root in ${[recipe, ...settings].join(' ')}`, options, async () => {
     await deploy(recipe, ...settings.flatMap((setting) => ['--set', setting]));
     const auxiliaryNodes = (await inspectWithCli(lab)).nodes.filter(({ auxiliary }) => auxiliary !== undefined);
-    expect(auxiliaryNodes).toHaveLength(settings.includes('address=haproxy') ? 1 : 0);
+    expect(auxiliaryNodes).toHaveLength(settings.includes('address=haproxy') || recipe === 'incus-ovn' ? 1 : 0);
     for (const node of ['node-1', ...auxiliaryNodes.map(({ name }) => name)]) await expectRootIsRoot(lab, node);
   });
 

@@ -27,9 +27,10 @@ test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
     const view = await inspectWithCli(lab ?? '');
     expect(view.state).toBe('complete');
     const count = createRecipeStore().get(kind)?.info.defaultNodes ?? 0;
-    expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual(
-      Array.from({ length: count }, (_, index) => `node-${index + 1} running`),
-    );
+    expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual([
+      ...Array.from({ length: count }, (_, index) => `node-${index + 1} running`),
+      ...(kind === 'incus-ovn' ? ['outside running'] : []),
+    ]);
     // The hosts of openATTIC share one database server.
     const servers = kind === 'openattic' ? 1 : count;
     for (const database of view.databases) {

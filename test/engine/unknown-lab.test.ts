@@ -16,6 +16,7 @@ const otherWords: Readonly<Record<string, readonly string[]>> = {
   forward: ['node-1', '5432'],
   link: ['node-1', 'node-2'],
   partition: ['node-1'],
+  run: ['--image', 'debian'],
 };
 
 /** A command line for each verb whose first argument is a lab, so that a new verb is tested too. */
