@@ -59,12 +59,13 @@ export function findPromotingConstraints(
  * - `findTakeoverLoss` describes that loss, or returns null if no constraint would cause it. The guard calls node-1 the
  *   `source` of the writes, and node-2, whose data would remain, the `survivor`.
  * - `hasNoUniqueWrites` distrusts a backup that responds but does not replicate: it can be a former active server.
+ *   The Southbound is exempt, because ovn-northd derives it, and keeps replacing its rows.
  * - `wasPromoted` lets the guard find the last active node while no server is active.
  */
 export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   ...ovsdbReplicaComparer,
-  hasNoUniqueWrites: (_operator, _database, { answers, leads }, primary) =>
-    Promise.resolve(!answers && leads !== true && primary !== undefined),
+  hasNoUniqueWrites: (_operator, { id }, { answers, leads }, primary) =>
+    Promise.resolve((!answers || id === 'sb') && leads !== true && primary !== undefined),
   wasPromoted: async (operator, node) => {
     const cibXml = await tryReadNodeFile(operator, node, cibFile);
     // The resource agent records the node that it has promoted in this property.
