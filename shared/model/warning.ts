@@ -48,6 +48,11 @@ export interface Warning extends Advice {
    */
   readonly informational?: true;
   /**
+   * Marks a warning about a layout that the product supports, but that the recipe's own steps do not lead to. A user
+   * who has formed it by hand is offered no further step, and no replacement of a node.
+   */
+  readonly isSupportedLayout?: true;
+  /**
    * The warning of which this one is a mere consequence. A product sets it for a link that only it knows. In a lab's
    * view, it is set on every consequence, and names a root cause: a warning of that view that follows from no other.
    */

@@ -1,6 +1,7 @@
 import { hasElections } from '../../../../shared/model/replication.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { ChassisView } from '../../../../shared/model/logical-view.ts';
+import { listForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import { isSameProblem, type Warning } from '../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -282,6 +283,7 @@ class OvnWatch implements ProductWatch {
     const southbound = databases.find(({ id }) => id === 'sb');
     const southboundWorks = logical.sb.answers && southbound !== undefined && acceptsWrites(southbound);
     if (this.#chassis === null) return { tunnels: [], warnings: [], unconfirmed: [] };
+    const hasSecondCluster = databases.some((database) => listForeignReplicas(database).length > 0);
     return this.#chassis.evaluate(
       {
         listChassis: (node) => chassisNodes.filter((one) => one.node === node),
@@ -291,6 +293,9 @@ class OvnWatch implements ProductWatch {
         southboundWorks,
         isChassisEnabled: (node) => {
           if (members === null) return null;
+          // The members of a second cluster can use this one's Southbound, as in MicroOVN's datapath-only mode.
+          if (hasSecondCluster && members.every(({ member }) => member.name !== node))
+            return chassisNodes.some((one) => one.node === node);
           if (!['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one))) return false;
           // The services of a member are listed before its join has started them.
           return members.some(({ member }) => member.name === node && member.joining === true) ? null : true;

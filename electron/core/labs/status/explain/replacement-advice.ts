@@ -23,7 +23,7 @@ function adviseReplacement({ name, databases }: LabView, warning: Warning): Warn
   const quorums = databases.filter(({ id }) => id === (warning.database ?? id)).map(getQuorum);
   const hasOtherSource =
     quorums.length > 0 && quorums.every(({ state, leader }) => state === 'quorum' && leader !== node);
-  if (!hasOtherSource || warning.isCauseUnknown === true) return warning;
+  if (!hasOtherSource || warning.isCauseUnknown === true || warning.isSupportedLayout === true) return warning;
   const introduction = remedies.length === 0 ? `Replace ${node}` : `Or replace ${node}`;
   const advice = advise(name, introduction, { do: 'replace-member', node });
   return {

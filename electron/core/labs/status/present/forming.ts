@@ -22,6 +22,12 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const forming = state === null ? watch.describeUnknownSteps(plainView) : buildForming(state, plainView);
   if (forming === null) return plainView;
   if (state === null) return { ...plainView, forming };
+  const isWaitedFor = (name: string) => forming.nodes.some(({ node }) => node === name);
+  const isIncomplete = plainView.nodes.some(
+    (node) => node.state === 'created' || ((node.outside ?? node.unfinished) === true && !isWaitedFor(node.name)),
+  );
+  const labState = plainView.state === 'incomplete' && !isIncomplete ? 'complete' : plainView.state;
+  if (plainView.warnings.some(({ isSupportedLayout }) => isSupportedLayout)) return { ...plainView, state: labState };
   const waitingNodes = listWaitingNodes(state, plainView);
   const hasWorked =
     forming.isAddition || plainView.databases.some(({ leaderlessSince }) => leaderlessSince !== undefined);
@@ -45,15 +51,7 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const evidence = plainView.evidence?.filter(isSuspect) ?? [];
   const view = { ...omitKeys(plainView, 'evidence'), warnings: left, ...(evidence.length > 0 && { evidence }) };
   const { mistake, nodes } = forming;
-  const isWaitedFor = (name: string) => nodes.some(({ node }) => node === name);
-  const isIncomplete = view.nodes.some(
-    (node) => node.state === 'created' || ((node.outside ?? node.unfinished) === true && !isWaitedFor(node.name)),
-  );
-  const formingView = {
-    ...view,
-    forming,
-    state: view.state === 'incomplete' && !isIncomplete ? 'complete' : view.state,
-  } as const;
+  const formingView = { ...view, forming, state: labState };
   if (mistake === undefined) return formingView;
   const { node, title, meaning, quote } = mistake;
   const isSecondCluster = nodes.some((one) => one.node === node && one.state === 'own-cluster');

@@ -104,6 +104,7 @@ function explainSecondCluster(warning: Warning, { observations }: AdviceContext)
     database,
     message: `${node} is in a second MicroOVN cluster, whose quorum the headline does not cover.`,
     fix: 'Nothing needs repair if this is the datapath-only mode, in which one cluster uses the OVN databases of the other.',
+    isSupportedLayout: true,
   };
 }
 
