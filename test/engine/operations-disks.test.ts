@@ -66,7 +66,8 @@ test('an experiment breaks disks, and puts the lab back with its data', { timeou
     { disk: 'leader', slow: '300ms' },
     { kill: 'leader', power: true },
     { disk: 'follower', errors: true },
-    { disk: 'follower', wipe: true },
+    // Without its data, the node that has bootstrapped the cluster starts another one.
+    { disk: 'node-1', wipe: true },
   ].flatMap((step) => [step, { wait: '2s' }, 'recover']);
   const file = join(tmpdir(), `${lab.name}.experiment.yaml`);
   onTestFinished(() => rm(file));

@@ -75,4 +75,9 @@ export interface RemovalRequest {
   readonly force: boolean;
   /** Set if a new node with the same name is added right afterwards. */
   readonly isReplaced?: true;
+  /**
+   * Set by the trial that has wiped the node. A cluster that its server has started since is a part of that fault, and
+   * is erased without further consent.
+   */
+  readonly wasWiped?: true;
 }

@@ -180,10 +180,11 @@ export class RunPlanner {
   async #planRemovalSteps(lab: string, removalRequest: RemovalRequest): Promise<readonly Step[]> {
     const { recipe, ...labState } = await readLab(this.deps, lab);
     const removal = { ...labState, ...removalRequest };
+    const planSteps = () => checkRemovalAgainstCuts(labState.view, recipe.planRemoveMember(removal), removalRequest);
+    if (removal.wasWiped === true) return planSteps();
     await refuseErasingOtherCluster(this.deps, lab, labState.resources, removal.node, getRemovalConsent(removal));
-    const steps = checkRemovalAgainstCuts(labState.view, recipe.planRemoveMember(removal), removalRequest);
     // The guard comes first if the node's replica belongs to another cluster, since this cluster lacks its writes.
-    return [...foreignVoterGuardSteps(removal), ...steps];
+    return [...foreignVoterGuardSteps(removal), ...planSteps()];
   }
 
   /**

@@ -152,7 +152,7 @@ export class Trials {
       ...this.stores,
       force,
       planAction: (request: ActionInput) => planner.planActionSteps(lab, request),
-      planReplace: (node: string) => planReplace(deps, planner, lab, { node, force }),
+      planReplace: (node: string) => planReplace(deps, planner, lab, { node, force, wasWiped: true }),
     };
   }
 

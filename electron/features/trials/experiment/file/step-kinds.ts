@@ -226,7 +226,7 @@ const diskStep = defineStepKind(
     wipe: optional(
       booleanShape,
       null,
-      'Erases the data of its servers. `recover`, or the end of the experiment, replaces the node.',
+      'Erases the data of its servers. `recover`, or the end of the experiment, replaces the node, even if it has started a cluster of its own.',
     ),
     as: aliasKey,
   },
