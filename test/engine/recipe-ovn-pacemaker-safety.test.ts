@@ -4,6 +4,7 @@ import {
   describeMissingPromotion,
   listPromotedNodes,
 } from '../../electron/products/ovn/pacemaker/health.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { expectRunFailure } from './failure-of.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 import { expectWrites } from './expect-safe.ts';
@@ -64,5 +65,12 @@ it('refuses that repair, and a removal, if a backup has the only copy of a write
   expect(message).toContain('Address_Set stranded');
   const removal = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, backup, false));
   expect(removal.message).toContain('Address_Set stranded');
-  expect((await lab.look()).warnings.map(({ code }) => code)).toContain('resource/silent-notify');
+  const listRestartAdvice = ({ warnings }: LabView) => warnings.filter(({ code }) => code === 'resource/role-differs');
+  await lab.waitFor((view) => (listRestartAdvice(view).some(({ node }) => node === backup) ? null : 'no warning yet'));
+  const view = await lab.look();
+  expect(view.warnings.map(({ code }) => code)).toContain('resource/silent-notify');
+  for (const { fix, remedies } of listRestartAdvice(view).filter(({ node }) => node === backup)) {
+    expectWrites(remedies).toBe(undefined);
+    expect(fix).toContain('Address_Set stranded');
+  }
 });

@@ -1,6 +1,5 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
-import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
 import { buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
@@ -118,7 +117,7 @@ export function staleTakeoverGuardSteps(
 
 /**
  * Returns the guard steps for a change that erases the backups on these nodes. The steps refuse the change if one of
- * them has the only copy of a write.
+ * them has the only copy of a write, or if there is not exactly one active server to compare it with.
  */
 export function backupEraseGuardSteps(
   view: LabView | null,
@@ -127,7 +126,7 @@ export function backupEraseGuardSteps(
 ): readonly Step[] {
   if (view === null) return [];
   const changes = view.databases
-    .filter((database) => database.promotedBy !== undefined && getQuorum(database).leader !== null)
+    .filter((database) => database.promotedBy !== undefined)
     .flatMap((database) =>
       database.replicas
         .filter(({ node, answers, leads }) => nodes.includes(node) && answers && leads === false)

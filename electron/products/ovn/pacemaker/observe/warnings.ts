@@ -1,7 +1,7 @@
 import { listEntityHolders } from '../../../../../shared/model/holders.ts';
 import { toReference, type Warning, type WarningReference } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
-import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
+import { adviseCommand, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import {
@@ -80,7 +80,7 @@ function listForecastWarnings(
  * itself notices neither.
  */
 function listRoleMismatchWarnings(
-  { selfReportedRoles, reports, databaseResource, placementInputs }: PacemakerWarningFacts,
+  { selfReportedRoles, reports, databases, databaseResource, placementInputs }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const pacemakerRoles = listReportedRoles(reports).filter((one) => one.resource === databaseResource);
@@ -103,7 +103,7 @@ function listRoleMismatchWarnings(
       {
         code: 'resource/role-differs',
         message: `${databaseShortName} on ${node} ${problem}.`,
-        ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
+        ...adviseRestart(`pcs resource restart ${cloneResource} ${node}`, node, databases),
         node,
         subjects: [databaseResource],
         // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
@@ -113,6 +113,15 @@ function listRoleMismatchWarnings(
       },
     ];
   });
+}
+
+/** A restarted backup replaces all its databases with the active server's, so its surplus rows would be lost. */
+function adviseRestart(command: string, node: string, databases: PacemakerWarningFacts['databases']): Advice {
+  const rows = databases
+    .flatMap(({ replicas }) => replicas)
+    .find((replica) => replica.node === node && replica.sync?.surplusRows !== undefined)?.sync?.surplusRows;
+  if (rows === undefined) return adviseCommand(command);
+  return { fix: `The active server lacks ${rows}. Save from ${node} what you need, because \`${command}\` erases it.` };
 }
 
 /**
