@@ -98,8 +98,9 @@ export class LxdActionLab {
    */
   async threeVote(): Promise<void> {
     await this.seen((view) => {
-      const voters = listRespondingVoters(view);
-      if (getLabQuorum(view).leader === null) return 'no leader';
+      // A daemon that has just started reports the vote that it had, whatever the leader has decided meanwhile.
+      const { leader, voting: voters } = getLabQuorum(view);
+      if (leader === null) return 'no leader';
       return voters.length === 3 ? null : `voters: ${voters.join(', ')}`;
     });
     const command = [this.dialect.client, ...clusterListArgs];

@@ -17,9 +17,10 @@ const summary = ({ tunnels, warnings }: LabView) =>
   [tunnels.map(({ state }) => state).join(' '), ...warnings.map(({ code, node }) => `${code} on ${node}`)].join(', ');
 
 describe.each([
-  { kind: 'ovn-raft', image: 'ovn', controller: 'ovn-controller' },
-  { kind: 'microovn', image: 'microovn', controller: 'chassis' },
-])('the tunnels of $kind', ({ kind, image, controller }) => {
+  { kind: 'ovn-raft', image: 'ovn', controller: 'ovn-controller', withoutController: 'up up up' },
+  // MicroOVN's ovn-controller removes its chassis and its tunnels when it is stopped.
+  { kind: 'microovn', image: 'microovn', controller: 'chassis', withoutController: 'up' },
+])('the tunnels of $kind', ({ kind, image, controller, withoutController }) => {
   const name = `tunnels-${kind}-${process.pid}`;
   let lab: OpenLab;
   const sh = async (node: string, line: string) => {
@@ -61,9 +62,9 @@ describe.each([
     await shows('up up up');
   });
 
-  test('stay up without ovn-controller, which has a warning of its own', async () => {
+  test('raise no warning without ovn-controller, which has one of its own', async () => {
     await sh('node-3', `sv down ${controller}`);
-    await shows('up up up, chassis/not-working on node-3');
+    await shows(`${withoutController}, chassis/not-working on node-3`);
     await sh('node-3', `sv up ${controller}`);
     await shows('up up up');
     await expectWorkloads(await lab.nodes(), lab.exec);

@@ -77,12 +77,13 @@ it('turns off the node that `pcs stonith fence` names', async () => {
 });
 
 it('does not turn off a node that starts at once after a crash', async () => {
-  const { backup } = await findRoles();
+  const { promoted, backup } = await findRoles();
   await lab.output(backup, 'pcs stonith history cleanup');
   await lab.act(backup, 'kill');
   await lab.act(backup, 'start');
   await waitUntilHealthy();
-  expect(await lab.output(backup, 'pcs stonith history')).toContain(`of ${backup} successful`);
+  // A node that has restarted does not know the history yet.
+  expect(await lab.output(promoted, 'pcs stonith history')).toContain(`of ${backup} successful`);
 });
 
 it('blocks the failover while a paused node cannot be fenced, until somebody confirms', async () => {

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
@@ -19,6 +19,8 @@ test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
   'the exported script of %s deploys a lab without Quorate',
   { timeout: 240_000 },
   async (kind) => {
+    // A script names subnets that were free at its export. In the default range, another test's lab could take them.
+    vi.stubEnv('QUORATE_SUBNETS', '10.217.0.0/16');
     const { stdout: script } = await quorate('script', kind);
     lab = /label=io\.quorate\.lab=([^ )]+)/.exec(script)?.[1] ?? null;
     expect(lab).not.toBeNull();

@@ -80,7 +80,7 @@ function assertQuorumWithoutLeader(lab: ActionRequest, leader: string): void {
   if (quorum?.state === 'quorum' && keepsQuorum(quorum, [leader])) return;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
     field: actionField,
-    fix: 'This needs at least three voters that respond. To see a loss of quorum, kill nodes one by one.',
+    fix: `This needs at least three working voters, and the lab has ${quorum?.voting.length ?? 0}. To see a loss of quorum, kill nodes one by one.`,
   });
 }
 
