@@ -157,7 +157,7 @@ export const parts = [
   {
     name: 'snapshots',
     files: 'engine/snapshot-*',
-    images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey',
+    images: Object.values(imagesByRecipe).join(' '),
     packages: keyring,
   },
   {

@@ -37,13 +37,15 @@ test('a lab can be deployed and used with the keyboard alone', async ({ page }) 
   await expect(lab.dock.getByRole('tab', { name: /^node-2/ })).toBeFocused();
   const region = () =>
     page.evaluate(() => document.activeElement?.closest('[data-region]')?.getAttribute('data-region'));
-  const order = ['top', 'strip', 'canvas', 'dock'];
+  const order = ['top', 'strip', 'canvas', 'steps', 'dock'];
   for (const wanted of order) {
     await page.keyboard.press('F6');
     expect(await region()).toBe(wanted);
   }
-  await page.keyboard.press('Shift+F6');
-  expect(await region()).toBe('canvas');
+  for (const wanted of ['steps', 'canvas']) {
+    await page.keyboard.press('Shift+F6');
+    expect(await region()).toBe(wanted);
+  }
 
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press('Home');

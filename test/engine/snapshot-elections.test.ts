@@ -3,6 +3,8 @@ import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
+import { allImages } from '../other-engines/every-recipe.ts';
+import { listAllowArguments } from './allow-needs.ts';
 import { buildCli, inspectWithCli, quorate } from './quorate.ts';
 import { getRowCommands, retryInNode } from './recipe-rows.ts';
 
@@ -21,7 +23,7 @@ function testEachRecipe(): void {
     const [recipe = ''] = variant;
     const lab = `elections-${process.pid}`;
     context.onTestFinished(async () => void (await quorate('destroy', lab, '--yes')));
-    await expectQuorateSucceeds('deploy', ...variant, '--name', lab);
+    await expectQuorateSucceeds('deploy', ...variant, '--name', lab, ...listAllowArguments(recipe));
     await expectQuorateSucceeds('wait', lab, '--for', 'healthy');
     const rolesBefore = listRoles(await inspectWithCli(lab));
     expect(rolesBefore).not.toEqual([]);
@@ -40,5 +42,4 @@ beforeAll(buildCli, 300_000);
 
 describe("a snapshot on this machine's Docker", testEachRecipe);
 
-const images = 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey';
-await describeOnOtherEngine('docker', images.split(' '), testEachRecipe);
+await describeOnOtherEngine('docker', [...allImages, 'patroni', 'valkey'], testEachRecipe);
