@@ -4,7 +4,7 @@ import { buildJournalEntry, hasPassed, listViolations, reopenJournal } from './j
 import { parseScriptOptions } from './options.mjs';
 import { say } from './say.mjs';
 import { root } from './setup.mjs';
-import { listSuiteNames } from './test-choice.mjs';
+import { listSuiteNames, shortenSuites } from './test-choice.mjs';
 import { hashTestInputs } from './test-inputs.mjs';
 import { runTests } from './test-run.mjs';
 
@@ -40,7 +40,16 @@ export async function runResumable(commandName, suites, args, newSeed) {
   const journalPath = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(journalName));
   process.env['TEST_JOURNAL'] = journalPath;
   const hashes = hashTestInputs(root, [...new Set(suites.flatMap(({ files = [] }) => files))]);
-  const hashesByPath = Object.fromEntries(Object.entries(hashes).map(([file, hash]) => [join(root, file), hash]));
+  const isShortened = newSeed !== undefined && args.length === 0;
+  if (isShortened) process.env['TEST_SHORTENED'] = 'yes';
+  // A file that has passed with some of its tests has not passed with all.
+  const partlyRunFiles = suites.flatMap(({ shortenedTo, files }) => (shortenedTo === 'some tests' ? files : []));
+  const hashesByPath = Object.fromEntries(
+    Object.entries(hashes).map(([file, hash]) => [
+      join(root, file),
+      isShortened && partlyRunFiles.includes(file) ? `${hash} shortened` : hash,
+    ]),
+  );
   const seed = reopenJournal(journalPath, hashesByPath, givenSeed ?? newSeed);
   if (seed !== undefined) {
     process.env['TEST_SEED'] = seed;
@@ -50,7 +59,8 @@ export async function runResumable(commandName, suites, args, newSeed) {
   const passedFiles = suites.flatMap(({ files = [] }) => files).filter((file) => !isPending(file));
   if (passedFiles.length > 0)
     say(`Resuming without ${passedFiles.length} files that have passed. To start again, remove ${journalPath}.`);
-  const pendingSuites = suites.map((suite) => ({ ...suite, files: suite.files?.filter(isPending) }));
+  const sampledSuites = isShortened ? shortenSuites(suites, seed) : suites;
+  const pendingSuites = sampledSuites.map((suite) => ({ ...suite, files: suite.files?.filter(isPending) }));
   await runTests(pendingSuites, args, 'part');
   // A run of some parts keeps the journal, so that the parts can be run one after another.
   if (process.exitCode === 0 && args.length === 0) rmSync(journalPath, { force: true });

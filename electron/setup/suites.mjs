@@ -23,6 +23,7 @@ export const testOutputFolder = join(root, 'test', 'output');
  * @property {boolean} [beside] whether it runs at low priority in parallel with the other suites. Only for suites
  *   without timeouts
  * @property {string} [queue] selected suites with the same queue are merged, so that no worker is idle between them
+ * @property {import('./test-parts.mjs').Part['shortenedTo']} [shortenedTo]
  * @property {boolean} [retry] whether failed files run once more. For suites that test real containers or a real
  *   browser
  * @property {string[]} [packages] the Debian packages that it needs
@@ -77,7 +78,9 @@ export const listTestAllSuites = () => [
 /** Returns the suites of `npm run test:long`. @returns {Suite[]} */
 export const listLongSuites = () =>
   longParts
-    .flatMap((part) => buildPartSuites(part, filesMatching(part, root)))
+    .flatMap((part) =>
+      buildPartSuites(part, filesMatching(part, root)).map((suite) => ({ ...suite, shortenedTo: part.shortenedTo })),
+    )
     .map((suite) => ({ ...suite, queue: suite.files.some(isPlaywrightFile) ? 'browser' : 'labs' }));
 
 /** Whether Playwright runs this file. Vitest runs the others. @param {string} file */

@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 /** @typedef {import('./suites.mjs').Suite} Suite */
 
 /** The flags that `permission.mjs` reads. They are not names of suites. */
@@ -20,6 +22,19 @@ export function choose(available, args) {
     unknown: requestedNames.filter((arg) => !listSuiteNames(available).includes(arg)),
   };
 }
+
+/**
+ * Leaves only one file, which depends on the seed, in each suite that is shortened to one.
+ * @param {readonly Suite[]} suites
+ * @param {string} seed
+ * @returns {Suite[]}
+ */
+export const shortenSuites = (suites, seed) =>
+  suites.map((suite) => {
+    if (suite.shortenedTo !== 'one file') return suite;
+    const index = hash('sha256', `${seed} ${suite.name}`, 'buffer').readUInt32BE() % suite.files.length;
+    return { ...suite, files: [suite.files[index]] };
+  });
 
 /**
  * Collects what has to be set up for these suites. A suite makes labs if it declares `images`: a list of names, or

@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
-const { choose, joinQueues, needsOf } = (await import(join(import.meta.dirname, 'test-choice.mjs'))) as {
+const { choose, joinQueues, needsOf, shortenSuites } = (await import(join(import.meta.dirname, 'test-choice.mjs'))) as {
   choose(all: readonly object[], words: readonly string[]): { chosen: readonly object[]; unknown: readonly string[] };
   joinQueues(suites: readonly object[]): readonly object[];
   needsOf(suites: readonly object[]): object;
+  shortenSuites(suites: readonly object[], seed: string): readonly { files: readonly string[] }[];
 };
 
 const lint = { name: 'lint' };
@@ -36,4 +37,15 @@ it('runs the suites of a queue as one', () => {
     lint,
     { name: 'browser', queue: 'browser', files: ['toy.ts'] },
   ]);
+});
+
+it('shortens a suite to one file, and reaches each file with some seed', () => {
+  const files = ['a', 'b', 'c'];
+  const suites = [
+    { name: 'layers', files, shortenedTo: 'one file' },
+    { name: 'guard', files },
+  ];
+  const runs = Array.from({ length: 30 }, (_, seed) => shortenSuites(suites, String(seed)));
+  expect(new Set(runs.map(([layers]) => layers?.files.join()))).toEqual(new Set(files));
+  expect(new Set(runs.map(([, guard]) => guard?.files.join()))).toEqual(new Set(['a,b,c']));
 });

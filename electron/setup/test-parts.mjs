@@ -9,6 +9,7 @@ import { join, sep } from 'node:path';
  * @property {string} [images] folders in `resources/images` or `resources/recipes` whose images are built beforehand.
  *   The default is the images of all built-in recipes
  * @property {string} [packages] the Debian packages that it needs, apart from those for node images and the browser
+ * @property {'one file' | 'some tests'} [shortenedTo] what remains of it in a run of all parts of `test:long`
  */
 
 const podman = 'podman netavark aardvark-dns runc catatonit';
@@ -101,7 +102,7 @@ const layers = {
  * @type {readonly Part[]}
  */
 export const longParts = [
-  { ...buildRecipeCasesPart(recipeNames), name: 'cases' },
+  { ...buildRecipeCasesPart(recipeNames), name: 'cases', shortenedTo: 'some tests' },
   {
     name: 'operations',
     files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
@@ -110,14 +111,14 @@ export const longParts = [
       engine/node-base-others engine/run-example endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
   },
   { name: 'guard', files: 'engine/guard-*' },
-  layers,
+  { ...layers, shortenedTo: 'one file' },
   { name: 'data', files: 'engine/data-* engine/postgres-data* engine/*-data', packages: keyring },
   {
     name: 'engines',
     files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab engine/snapshot-staging',
     packages: `${podman} ${keyring} ${qemu}`,
   },
-  procedures,
+  { ...procedures, shortenedTo: 'one file' },
   story,
   platforms,
   { name: 'learning', files: 'endurance/walkthroughs endurance/challenges-*' },

@@ -6,6 +6,9 @@ import { hash } from 'node:crypto';
  */
 export const sampleSeed = process.env['TEST_SEED'];
 
+/** Whether `npm run test:long` runs all its parts, and so shortens the longest. */
+export const isShortenedRun = process.env['TEST_SHORTENED'] === 'yes';
+
 /** Shuffles the choices deterministically: the order depends only on the seed and on their names. */
 export function shuffleBySeed<T>(
   choices: readonly T[],

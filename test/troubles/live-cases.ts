@@ -13,7 +13,7 @@ import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { buildCli, testStateEnvironment } from '../engine/quorate.ts';
 import { hasSecondPrimary } from '../engine/expect-safe.ts';
 import { markViolation, type SafetyViolation } from '../runner/safety.ts';
-import { isOneIn, sampleSeed } from '../runner/sample.ts';
+import { isOneIn, isShortenedRun, sampleSeed } from '../runner/sample.ts';
 import { isInSample } from './case-sample.ts';
 import { recordMoment } from './recorder.ts';
 import { hasRecording, readRecording, withSkippedKills, writeRecording, type RecordedMoment } from './recording.ts';
@@ -119,9 +119,13 @@ const findRecordedSibling = (name: string, trouble: string) =>
 
 const parseTroubleName = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
 
+/** A shortened run has one trouble in this many. */
+const shortenedTroubleStride = 3;
+
 function shouldRunCase(name: string, id: string): boolean {
-  if (recordMode === undefined) return sampleSeed === undefined || isInSample(name, id, sampleSeed);
   const trouble = parseTroubleName(id);
+  if (isShortenedRun && trouble !== undefined && !isOneIn(shortenedTroubleStride, `${trouble} runs`)) return false;
+  if (recordMode === undefined) return sampleSeed === undefined || isInSample(name, id, sampleSeed);
   if (trouble === undefined) return false;
   const recorded = findRecordedSibling(name, trouble);
   // Any fixed seed will do: it only has to assign a trouble that siblings share to exactly one of them.
