@@ -193,7 +193,8 @@
       {/each}
     </div>
   </header>
-  <div class="scroll">
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <div class="scroll" role="group" tabindex="0" aria-label={run.title}>
     {#if actionResult !== null}<p class="answer"><RichText text={actionResult} /></p>{/if}
     {#if run.loaded}<LoadResult lab={run.lab} result={run.loaded} hadEarlierData={run.kind === 'load-data'} />{/if}
     {#if run.receipt}<Receipt receipt={run.receipt} />{/if}
@@ -297,6 +298,7 @@
     flex: 1;
     min-height: 0;
     overflow: auto;
+    outline-offset: -2px;
   }
   .answer {
     padding: 12px 20px;

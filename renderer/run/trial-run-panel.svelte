@@ -77,7 +77,8 @@
       </p>
     {:else}<div class="result"><ResultLink {run} /></div>{/if}
   </header>
-  <div class="scroll">
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <div class="scroll" role="group" tabindex="0" aria-label={run.title}>
     {@render children()}
     <details bind:open={showsSteps}>
       <summary class="sub t12">{words.run.stepCount(run.steps.length)}</summary>
@@ -120,6 +121,7 @@
     flex: 1;
     min-height: 0;
     overflow: auto;
+    outline-offset: -2px;
   }
   details {
     border-top: 1px solid var(--line);
