@@ -87,7 +87,8 @@ test('lxd: without a quorum, the menu has no action that needs the database, and
   await expect(buttons(page)).toHaveText(['Start node-1 and node-2'], slow);
   await expect(await risky(page)).toHaveText(['Recover the quorum with node-3…'], slow);
   await page.getByRole('button', { name: /^More about/ }).click();
-  await expect(page.getByRole('menuitem').first()).toHaveText('Show as script…', slow);
+  await expect(page.getByRole('menuitem', { name: 'Show as script…' })).toBeVisible();
+  await expect(page.getByRole('menuitem', { name: 'Actions' })).toBeHidden(slow);
   await picture(page, 'lxd-no-quorum');
   await page.keyboard.press('Escape');
   await confirm(page, 'Recover the quorum with node-3…', await risky(page));
@@ -138,11 +139,11 @@ test('microovn by hand: only members count, and no step has a warning', async ({
     expect((await app.client.call('lab.inspect', { lab: name })).warnings).toEqual([]);
     await picture(page, `by-hand-${of}`);
   };
-  await shows('Not formed yet', 'No node is a member', '0');
+  await shows('No cluster yet', 'Next: Bootstrap node-1', '0');
   await microovn('node-1', 'bootstrap');
-  await shows('Single node, no redundancy', 'node-2 and node-3 are not members yet', '1');
+  await shows('One member, no redundancy', 'The next join adds a copy', '1');
   await microovn('node-2', 'join', await microovn('node-1', 'add', 'node-2'));
-  await shows('Cannot lose a node', 'node-3 is not a member yet', '2');
+  await shows('Cannot lose a node yet', 'With a third member', '2');
   await microovn('node-3', 'join', await microovn('node-1', 'add', 'node-3'));
   await shows('Can lose any 1 node', '3 of 3 nodes respond', '3');
 });
