@@ -12,6 +12,7 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
   import RichText from '../parts/rich-text.svelte';
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
   import { RunDurationStore } from './run-durations.ts';
@@ -147,7 +148,7 @@
   <header>
     <div class="row">
       <div class="grow">
-        <h2>{isOnLabScreen ? run.title : statusHeading}</h2>
+        <h2><Unbroken text={isOnLabScreen ? run.title : statusHeading} /></h2>
         <p class="sub t12 two">
           <RichText isAdvice text={isOnLabScreen ? `${statusHeading} · ${note}` : note} />
         </p>

@@ -10,6 +10,7 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
   import StepRow from './step-row.svelte';
 
   /**
@@ -58,7 +59,7 @@
   <header>
     <div class="row">
       <div class="grow">
-        <h2 aria-live="polite">{title}</h2>
+        <h2 aria-live="polite"><Unbroken text={title} /></h2>
         <p class="sub t12">{subtitle}</p>
         <p class="sub t12">{isBusy ? words.run.timeSoFar(elapsedTime) : words.run.totalTime(elapsedTime)}</p>
       </div>

@@ -115,7 +115,7 @@ export const runScreens: readonly Screen[] = [
       ],
     },
     hash: '#/run/run-1',
-    says: 'You can restore the lab from them in Results.',
+    says: 'You can restore the lab from them under Snapshots on Home.',
   },
   { name: 'run-gone', scene: { labs }, hash: '#/run/nowhere', says: 'Unknown run' },
   { name: 'lab-gone', scene: { labs }, hash: '#/lab/nowhere', says: 'Not known.' },
