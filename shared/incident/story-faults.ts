@@ -28,7 +28,7 @@ export function continueFaults(
   const continued = new Set<AttributedFault>();
   const earlier = told.flatMap((fault): readonly StoryFault[] => {
     // A warning that comes and goes is one fault.
-    const canContinue = fault.endedAt === undefined || fault.kind === 'warning';
+    const canContinue = fault.endedAt === undefined || fault.kind === 'warning' || fault.act?.verb === 'wipe';
     const successors = canContinue ? current.filter((one) => isSameFault(fault, one)) : [];
     if (successors.length === 0) {
       if (fault.endedAt !== undefined) return [fault];
@@ -54,6 +54,9 @@ export function continueFaults(
 }
 
 function isSameFault(earlier: StoryFault, later: AttributedFault): boolean {
+  // A wipe first takes its node down, and then leaves warnings about its servers.
+  const isSameWipe = earlier.act?.verb === 'wipe' && earlier.act.at === later.act?.at;
+  if (isSameWipe && earlier.nodes.some((node) => later.nodes.includes(node))) return true;
   if (earlier.kind !== later.kind) return false;
   if (earlier.kind === 'warning') return earlier.key === later.key;
   const [act, laterAct] = [earlier.act, later.act];

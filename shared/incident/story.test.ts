@@ -110,3 +110,9 @@ it('forgets the bare headline once its cause is known', () => {
   const unexplained: LabView = { ...degraded, warnings: [{ code: 'lab/at-risk', message: 'Cannot lose a node.' }] };
   expect(play([unexplained, unexplained, unexplained, failed]).at(-1)).not.toContain('Cannot lose');
 });
+
+it('tells a wipe once, although its node is first down, and its server then lacks the data', () => {
+  const wipe: UserAct = { verb: 'wipe', nodes: ['node-3'], title: '', at: 500, endedAt: 4000 };
+  expect(play([down('node-3'), failed], { acts: [wipe] }).at(-1)).toBe('fault: It is stopped');
+  expect(play([down('node-3'), degraded, failed], { acts: [wipe] }).at(-1)).toBe('fault: It is stopped');
+});
