@@ -51,21 +51,27 @@ async function breakLeader(page: Page, lab: LabPage, { item, subitem }: Row) {
   return { forecast, question };
 }
 
-async function expectOneFault(lab: LabPage, { says }: Row, failsOver: boolean): Promise<void> {
+/** Returns what the card must come to say about the failover, or null if there is none. */
+function getOutcome(recipe: string, { item, keepsLeader }: Row): RegExp | null {
+  if (keepsLeader === true || !failoverRecipes.includes(recipe)) return null;
+  // The client's member of Incus can keep waiting for a paused leader (resources/images/lxd/README.md).
+  if (recipe === 'incus' && item === 'Pause…') return /became the leader/;
+  return /became (the|a second).*Now\s*(The cluster accepts|Clients on|Clients cannot write through|Writes to one)/s;
+}
+
+async function expectOneFault(lab: LabPage, { says }: Row, outcome: RegExp | null): Promise<void> {
   const unfold = lab.incident.getByRole('button', { name: 'Show the incident' });
   await expect(async () => {
     if (await unfold.isVisible()) await unfold.click({ timeout: 1000 });
     await expect(lab.incident.getByText(says)).toHaveCount(1, { timeout: 500 });
   }).toPass({ timeout: 20_000 });
-  if (failsOver)
-    await expect
-      .soft(lab.incident)
-      .toContainText(
-        /became (the|a second).*Now\s*(The cluster accepts|Clients on|Clients cannot write through|Writes to one)/s,
-        {
-          timeout: 60_000,
-        },
-      );
+  // A card that shares its column with others folds the failover away.
+  const folded = lab.incident.getByRole('button', { name: /earlier reaction/ });
+  const readCard = async () => {
+    if (await folded.isVisible()) await folded.dispatchEvent('click');
+    return lab.incident.textContent();
+  };
+  if (outcome !== null) await expect.configure({ soft: true }).poll(readCard, { timeout: 60_000 }).toMatch(outcome);
   expect.soft(await lab.incident.getByRole('img', { name: /^Fault \d/ }).count(), says).toBe(1);
 }
 
@@ -120,7 +126,7 @@ for (const [index, recipe] of [...manualRecipes, ...failoverRecipes].entries())
         const { forecast, question } = await breakLeader(page, lab, row);
         try {
           if (forecast.includes('Refused')) await expect(page.getByText(/would be lost/).first()).toBeVisible();
-          else await expectOneFault(lab, row, row.keepsLeader !== true && failoverRecipes.includes(recipe));
+          else await expectOneFault(lab, row, getOutcome(recipe, row));
         } finally {
           const texts = [forecast, question, await lab.verdict.innerText(), ...(await lab.incident.allInnerTexts())];
           const lines = texts.map((text) => `${text.replaceAll(/\n+/g, ' | ')}\n`);
