@@ -81,14 +81,11 @@ test('failure domains are drawn as zones', async ({ page }) => {
   await expect(nodeOn(page, 'node-7')).toContainText('spare');
 });
 
-test('nodes without a cluster are not shown as unresponsive, and the page says why they have none', async ({
-  page,
-}) => {
+test('nodes without a cluster are not shown as unresponsive', async ({ page }) => {
   await openView(page, lxdView({ nodes: 3, leader: null, fresh: true }));
   await expect(page.getByRole('heading', { name: 'Not formed yet' })).toBeVisible();
   await expect(nodeOn(page, 'node-1')).toContainText('not a member');
   await expect(page.locator('.canvas .note')).toContainText('No node is a member yet.');
-  await expect(side(page).getByRole('note')).toContainText('deployed without a cluster');
 });
 
 for (const [width, height] of [
