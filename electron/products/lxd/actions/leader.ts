@@ -78,9 +78,10 @@ export function leaderActions(dialect: LxdDialect): readonly RecipeAction[] {
 function assertQuorumWithoutLeader(lab: ActionRequest, leader: string): void {
   const quorum = findDqliteQuorum(lab.view);
   if (quorum?.state === 'quorum' && keepsQuorum(quorum, [leader])) return;
+  const observed = quorum == null || quorum.state === 'unknown' ? '' : `, and the lab has ${quorum.voting.length}`;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
     field: actionField,
-    fix: `This needs at least three working voters, and the lab has ${quorum?.voting.length ?? 0}. To see a loss of quorum, kill nodes one by one.`,
+    fix: `This needs at least three working voters${observed}. To see a loss of quorum, kill nodes one by one.`,
   });
 }
 
