@@ -207,11 +207,6 @@ export interface ReplicaSync {
   /** The number of rows that are missing or different compared with the source. Null while not measured. */
   readonly behind: number | null;
   /**
-   * Describes the rows that the standby has kept, but the primary lacks, e.g. `1 row: Logical_Switch a`. The primary
-   * has either deleted them or never received them.
-   */
-  readonly surplusRows?: string;
-  /**
    * The tables that are not replicated, as printed, e.g. `OVN_Northbound:Address_Set`. Their rows do not count in
    * `behind`.
    */

@@ -65,12 +65,55 @@ it('refuses that repair, and a removal, if a backup has the only copy of a write
   expect(message).toContain('Address_Set stranded');
   const removal = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, backup, false));
   expect(removal.message).toContain('Address_Set stranded');
-  const listRestartAdvice = ({ warnings }: LabView) => warnings.filter(({ code }) => code === 'resource/role-differs');
-  await lab.waitFor((view) => (listRestartAdvice(view).some(({ node }) => node === backup) ? null : 'no warning yet'));
-  const view = await lab.look();
-  expect(view.warnings.map(({ code }) => code)).toContain('resource/silent-notify');
-  for (const { fix, remedies } of listRestartAdvice(view).filter(({ node }) => node === backup)) {
-    expectWrites(remedies).toBe(undefined);
-    expect(fix).toContain('Address_Set stranded');
-  }
+  await expectRestartRefused('Address_Set stranded');
 });
+
+it('refuses to restart a second active server that has changed a row', async () => {
+  await lab.action('mend-notify', undefined, { force: true });
+  // Pacemaker would restart the server itself.
+  await lab.type(
+    active,
+    `cibadmin --delete --xpath "//primitive[@id='ovndb_servers']//op[@name='monitor' and not(@role)]"`,
+  );
+  await lab.output(backup, '/usr/share/ovn/scripts/ovn-ctl promote_ovnnb');
+  await lab.output(
+    backup,
+    'ovn-nbctl --db=unix:/var/run/ovn/ovnnb_db.sock set Address_Set precious addresses=10.9.9.9',
+  );
+  await expectRestartRefused('Address_Set precious');
+  await lab.action('restart-backup', backup, { force: true });
+  await lab.waitFor((view) => describeMissingPacemakerHealth(view, ['node-1', 'node-2']));
+});
+
+it('restarts a backup that has only missed writes', async () => {
+  await lab.type(
+    backup,
+    'for command in "set-active-ovsdb-server tcp:127.0.0.1:9" connect-active-ovsdb-server; do ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/$command; done',
+  );
+  await lab.nbctl(active, 'set', 'Address_Set', 'precious', 'addresses=10.8.8.8');
+  await lab.action('restart-backup', backup);
+  const copy = await lab.output(backup, 'ovsdb-client dump unix:/var/run/ovn/ovnnb_db.sock Address_Set');
+  expectWrites(copy).toContain('10.8.8.8');
+});
+
+it('leaves it to Pacemaker to recover a promoted server that has become a backup', async () => {
+  await lab.output(
+    active,
+    '/usr/share/ovn/scripts/ovn-ctl demote_ovnnb --db-nb-sync-from-addr=127.0.0.1 --db-nb-sync-from-port=9',
+  );
+  await lab.waitFor(({ warnings }) =>
+    warnings.some(({ code }) => code === 'resource/failed') ? null : 'no failure yet',
+  );
+  await lab.waitFor((view) => describeMissingPacemakerHealth(view, ['node-1', 'node-2']));
+  expectWrites(await lab.nbctl(await lab.promoted(), 'list', 'Address_Set')).toContain('10.8.8.8');
+});
+
+/** Expects that the backup's restart is advised as an action, and that the guard refuses it because of this row. */
+async function expectRestartRefused(row: string): Promise<void> {
+  const findWarning = ({ warnings }: LabView) =>
+    warnings.find(({ code, node }) => code === 'resource/role-differs' && node === backup);
+  await lab.waitFor((view) => (findWarning(view) === undefined ? 'no warning yet' : null));
+  for (const remedy of findWarning(await lab.look())?.remedies ?? []) expectWrites(remedy.do).toBe('action');
+  const restart = lab.open.runs.startAction(name, { action: 'restart-backup', node: backup });
+  expect((await expectRunFailure(lab.open, restart)).message).toContain(row);
+}

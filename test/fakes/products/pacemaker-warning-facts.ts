@@ -14,6 +14,7 @@ export const buildPacemakerWarningFacts = (
   reports: readonly NodeReport[],
   change: Partial<PacemakerWarningFacts> = {},
 ): PacemakerWarningFacts => ({
+  lab: 'lab',
   corosync: buildCorosyncView(
     reports.map((one) => ({ ...one, state: 'running', asking: false, lastResponseAt: 1 })),
     null,

@@ -8,6 +8,7 @@ import { respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { ovsdbReplicaComparer } from '../ovsdb-replica-comparer.ts';
 import { ovndbClone, ovndbResource } from './commands.ts';
+import { listPromotedNodes } from './health.ts';
 import { listAddressResources, parseCib, type PacemakerConstraint } from './observe/cib.ts';
 
 /**
@@ -64,7 +65,7 @@ export function findPromotingConstraints(
 export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   ...ovsdbReplicaComparer,
   hasNoUniqueWrites: (_operator, { id }, { answers, leads }, primary) =>
-    Promise.resolve((!answers || id === 'sb') && leads !== true && primary !== undefined),
+    Promise.resolve(primary !== undefined && (id === 'sb' || (!answers && leads !== true))),
   wasPromoted: async (operator, node) => {
     const cibXml = await tryReadNodeFile(operator, node, cibFile);
     // The resource agent records the node that it has promoted in this property.
@@ -117,7 +118,8 @@ export function staleTakeoverGuardSteps(
 
 /**
  * Returns the guard steps for a change that erases the backups on these nodes. The steps refuse the change if one of
- * them has the only copy of a write, or if there is not exactly one active server to compare it with.
+ * them has the only copy of a write, or if there is not exactly one active server to compare it with. An active server
+ * that Pacemaker has not promoted counts as a backup, because it starts as one.
  */
 export function backupEraseGuardSteps(
   view: LabView | null,
@@ -125,11 +127,14 @@ export function backupEraseGuardSteps(
   consent: LossConsent,
 ): readonly Step[] {
   if (view === null) return [];
+  const promotedNodes = listPromotedNodes(view);
   const changes = view.databases
     .filter((database) => database.promotedBy !== undefined)
     .flatMap((database) =>
       database.replicas
-        .filter(({ node, answers, leads }) => nodes.includes(node) && answers && leads === false)
+        .filter(
+          ({ node, answers, leads }) => nodes.includes(node) && answers && !(leads && promotedNodes.includes(node)),
+        )
         .map(({ node }) => ({ kind: 'erase', database, node }) as const),
     );
   return buildGuardSteps('backups', { changes, comparer: createPacemakerComparer(view.name), consent });

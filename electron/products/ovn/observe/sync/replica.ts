@@ -29,10 +29,9 @@ export function buildSyncReplica(facts: {
   readonly asking: boolean;
   /** By how many rows a backup is behind the server that it replicates. Null while that is unknown. */
   readonly rowsBehind: number | null;
-  readonly surplusRows?: string | undefined;
   readonly findNodeByAddress: (address: string) => string | null;
 }): Replica {
-  const { node, server, asking, rowsBehind, surplusRows, findNodeByAddress } = facts;
+  const { node, server, asking, rowsBehind, findNodeByAddress } = facts;
   const kind = getKind(node, server);
   const status = server?.status ?? null;
   const isActive = status === null ? null : status.state === 'active';
@@ -57,7 +56,6 @@ export function buildSyncReplica(facts: {
             node: upstreamNode,
             connected: server?.isConnectedToUpstream ?? null,
             behind: rowsBehind,
-            ...(surplusRows !== undefined && { surplusRows }),
             exclude: status.excludedTables,
             mode: 'async',
           },

@@ -4,7 +4,6 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import { readStringColumn, type OvsdbRow } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { isCanaryRow } from '../../client/canary-rows.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 
@@ -18,8 +17,6 @@ export interface OvsdbRowDigest {
   readonly name: string;
   /** A hash of all columns except the ephemeral ones, which are not replicated. */
   readonly hash: string;
-  /** Set by the observer if Quorate's own test client has written the row. */
-  readonly isCanary?: true;
 }
 
 /** The digests of all rows of a replica, by UUID. */
@@ -94,7 +91,7 @@ export class SyncRows {
     for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: OvsdbRow }>>))
       for (const [uuid, { new: row }] of Object.entries(rows)) {
         if (row === undefined) this.#rows.delete(uuid);
-        else this.#rows.set(uuid, digestRow(table, row));
+        else this.#rows.set(uuid, { table, name: getRowName(row), hash: hashRow(row) });
       }
     this.options.onChange();
   }
@@ -115,13 +112,6 @@ export function buildFullMonitorRequest(schema: Json): Record<string, { readonly
     ]),
   );
 }
-
-const digestRow = (table: string, row: OvsdbRow): OvsdbRowDigest => ({
-  table,
-  name: getRowName(row),
-  hash: hashRow(row),
-  ...(isCanaryRow(table, row) && { isCanary: true }),
-});
 
 function hashRow(row: OvsdbRow): string {
   const columns = Object.entries(row).toSorted(([a], [b]) => (a < b ? -1 : 1));

@@ -10,7 +10,7 @@ import { formatSyncStatusCommand } from '../ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';
 import { FailedWriteDetector } from '../raft/failed-writes.ts';
-import { describeOvsdbRows, RowLagMeter, diffOvsdbRows, type RowDifference } from './row-lag.ts';
+import { RowLagMeter, diffOvsdbRows, type RowDifference } from './row-lag.ts';
 import { diagnoseSyncImpairment, diagnoseSyncOutage } from './impairment.ts';
 import { diagnoseStartFailure } from '../ovsdb/start-failure.ts';
 import { buildSyncReplica } from './replica.ts';
@@ -64,7 +64,7 @@ export class SyncWatch {
    */
   readonly #lagByNode = new Map<
     string,
-    { readonly meter: RowLagMeter; rowsBehind: number | null; overdueRows: number; surplusRows?: string | undefined }
+    { readonly meter: RowLagMeter; rowsBehind: number | null; overdueRows: number }
   >();
   readonly #failedWriteDetectors = new Map<string, FailedWriteDetector>();
   readonly #leaderlessTimer = new LeaderlessTimer();
@@ -252,12 +252,7 @@ export class SyncWatch {
       };
       this.#lagByNode.set(replica.node, lagState);
       const lag = this.#measureLag(replica, leader, lagState.meter) ?? unknownLag;
-      const surplusRows = lag.overdueRows === 0 ? undefined : this.#describeSurplusRows(replica.node, leader);
-      hasLagChanged ||=
-        lag.rowsBehind !== lagState.rowsBehind ||
-        lag.overdueRows !== lagState.overdueRows ||
-        surplusRows !== lagState.surplusRows;
-      lagState.surplusRows = surplusRows;
+      hasLagChanged ||= lag.rowsBehind !== lagState.rowsBehind || lag.overdueRows !== lagState.overdueRows;
       // Rows that have only just begun to differ may become overdue without any further event, so compare again.
       needsRecheck ||= lag.hasRecentDifferences;
       lagState.rowsBehind = lag.rowsBehind;
@@ -265,13 +260,6 @@ export class SyncWatch {
     }
     if (needsRecheck) this.#scheduleComparison(compareDelayMs);
     if (hasLagChanged) this.#handleChange('facts');
-  }
-
-  /** Describes the users' rows that a backup has and the active server lacks. ovn-northd derives the Southbound's. */
-  #describeSurplusRows(node: string, activeNode: string | null): string | undefined {
-    if (activeNode === null || this.database.id === 'sb') return undefined;
-    const rows = this.getRowDifference(activeNode, node)?.surplus.filter(({ isCanary }) => isCanary !== true) ?? [];
-    return rows.length === 0 ? undefined : describeOvsdbRows(rows);
   }
 
   /** Compares a backup with its upstream server. Returns null for any other replica, or while rows are unknown. */
@@ -320,7 +308,6 @@ export class SyncWatch {
         server: this.#sources.get(node.name) ?? null,
         asking: this.asking(node.name),
         rowsBehind: lagState?.rowsBehind ?? null,
-        surplusRows: lagState?.surplusRows,
         findNodeByAddress,
       });
       const failedWrite = this.#failedWriteDetectors.get(node.id)?.reason ?? null;

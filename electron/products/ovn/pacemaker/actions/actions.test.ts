@@ -49,6 +49,7 @@ describe('the actions of Pacemaker', () => {
     ['clear', null, {}, ['node-1: pcs resource clear ovndb_servers-master', 'node-1: pcs constraint']],
     ['cleanup', null, {}, ['node-1: pcs resource cleanup']],
     ['why-here', null, {}, ['node-1: crm_simulate -sL']],
+    ['restart-backup', 'node-3', {}, ['node-1: pcs resource restart ovndb_servers-master node-3 --wait=60']],
     ['kill-server', 'node-2', { database: 'sb' }, ['node-2: pkill -KILL -F /var/run/ovn/ovnsb_db.pid']],
   ] as const)('%s on %s %o', (id, node, settings, expected) => {
     expect(listPacemakerCommands(plan(id, node, settings))).toEqual(expected);
@@ -74,6 +75,7 @@ describe('the actions of Pacemaker', () => {
   });
 
   it('are refused if they cannot work', () => {
+    expect(() => plan('restart-backup', 'node-1')).toThrow('node-1 does not run a backup');
     expect(() => plan('move', 'node-1')).toThrow('is already promoted on node-1');
     const away = buildPacemakerView(pacemakerNodeNames, [ovnDatabasesResource, sampleVirtualIpResource], {
       'node-2': 'standby',

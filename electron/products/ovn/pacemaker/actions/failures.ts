@@ -6,7 +6,7 @@ import { forceParameter, getActionConsent } from '../../../../core/recipes/losse
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { ovndbClone, pcs, ovndbResource } from '../commands.ts';
-import { listPromotedNodes, describeMissingPacemakerHealth } from '../health.ts';
+import { listPromotedNodes, describeMissingPacemakerHealth, describeUnsyncedServers } from '../health.ts';
 import { getPacemakerSettings } from '../settings.ts';
 import { backupEraseGuardSteps } from '../takeover.ts';
 import { describeUnresponsivePacemaker } from '../unresponsive.ts';
@@ -14,7 +14,7 @@ import { requireClusterMember, waitForEffectStep, chooseControlNode } from './me
 
 /**
  * The actions that provoke typical failures of a Pacemaker cluster on purpose: a killed database server, and a
- * misplaced `notify` option, with its repair.
+ * misplaced `notify` option. The others repair backups that replicate nothing.
  */
 export const pacemakerFailureActions: readonly RecipeAction[] = [
   nodeAction({
@@ -136,6 +136,32 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       ];
     },
   },
+  nodeAction({
+    info: {
+      id: 'restart-backup',
+      title: 'Restart the backup on NODE',
+      help: "Runs `pcs resource restart` for one node that is not promoted. Its servers then replace their databases with the active server's.",
+      group: 'Failures',
+      parameters: [forceParameter],
+    },
+    requiredDatabaseId: 'corosync',
+    plan: (actionRequest) => {
+      const node = requireClusterMember(actionRequest);
+      const controlNode = chooseControlNode(actionRequest);
+      if (!listBackupNodes(actionRequest.view).includes(node))
+        throw new LabError('input/invalid', `${node} does not run a backup of a promoted server.`, { field: 'node' });
+      return [
+        ...backupEraseGuardSteps(actionRequest.view, [node], getActionConsent('restart-backup', actionRequest)),
+        restartBackupsStep(controlNode, [node]),
+        waitForEffectStep(
+          controlNode,
+          `Wait until ${node} replicates`,
+          (view) => describeUnsyncedServers(view, [node]),
+          () => `${node} replicates`,
+        ),
+      ];
+    },
+  }),
 ];
 
 /** Lists the online members that are not promoted. Empty while no member is promoted. */

@@ -159,6 +159,7 @@ class PacemakerWatch implements ProductWatch {
       warnings: withAddressConsequences([
         ...listPacemakerWarnings(
           {
+            lab: this.lab.request.name,
             corosync,
             databases,
             reports,

@@ -11,6 +11,7 @@ import type { SelfReportedRole } from './self-reported-roles.ts';
 
 /** Everything from which the warnings about a Pacemaker cluster are derived. */
 export interface PacemakerWarningFacts {
+  readonly lab: string;
   /** Corosync's membership, modelled as a database. */
   readonly corosync: DatabaseView;
   /** The databases that Pacemaker manages. */

@@ -111,8 +111,8 @@ describe('a database server whose role differs from what Pacemaker says', () => 
         code: 'resource/role-differs',
         message:
           'OVN NB on p2 replicates nothing, and Pacemaker does not notice. Its status is `connecting: tcp:192.0.2.254:6641`.',
-        fix: 'pcs resource restart ovndb_servers-master p2',
-        remedies: [{ do: 'type', command: 'pcs resource restart ovndb_servers-master p2' }],
+        fix: 'Restart it: `quorate do lab restart-backup p2`',
+        remedies: [{ do: 'action', action: 'restart-backup', node: 'p2' }],
         node: 'p2',
         subjects: ['ovndb_servers'],
         peers: [],
@@ -123,6 +123,16 @@ describe('a database server whose role differs from what Pacemaker says', () => 
       buildPacemakerWarningFacts(buildPacemakerReports(), { selfReportedRoles: [role('p3', 'active', null)] }),
     );
     expect(active[0]?.message).toBe('OVN NB on p3 is active, but Pacemaker lists ovndb_servers there as Unpromoted.');
+    expect(active[0]?.remedies).toEqual([{ do: 'action', action: 'restart-backup', node: 'p3' }]);
+  });
+
+  it('has no repair on the promoted node', () => {
+    const facts = buildPacemakerWarningFacts(buildPacemakerReports(), {
+      selfReportedRoles: [role('p1', 'backup', null)],
+    });
+    expect(listDebouncedPacemakerWarnings(facts).map(({ code, remedies }) => [code, remedies])).toEqual([
+      ['resource/role-differs', undefined],
+    ]);
   });
 });
 

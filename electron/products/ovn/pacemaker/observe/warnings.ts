@@ -1,7 +1,7 @@
 import { listEntityHolders } from '../../../../../shared/model/holders.ts';
 import { toReference, type Warning, type WarningReference } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
-import { adviseCommand, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { actionRemedy, advise, adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import {
@@ -80,13 +80,10 @@ function listForecastWarnings(
  * itself notices neither.
  */
 function listRoleMismatchWarnings(
-  { selfReportedRoles, reports, databases, databaseResource, placementInputs }: PacemakerWarningFacts,
+  { lab, selfReportedRoles, reports, databaseResource }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const pacemakerRoles = listReportedRoles(reports).filter((one) => one.resource === databaseResource);
-  // `pcs` restarts a resource that runs on several nodes by the name of the clone that wraps it.
-  const cloneResource =
-    placementInputs?.cib?.resources.find(({ id }) => id === databaseResource)?.clone ?? databaseResource;
   return selfReportedRoles.flatMap(({ database, databaseShortName, node, state, sourceStatusLine }) => {
     const role = pacemakerRoles.find((one) => one.node === node)?.role;
     if (role !== 'Promoted' && role !== 'Unpromoted') return [];
@@ -103,7 +100,10 @@ function listRoleMismatchWarnings(
       {
         code: 'resource/role-differs',
         message: `${databaseShortName} on ${node} ${problem}.`,
-        ...adviseRestart(`pcs resource restart ${cloneResource} ${node}`, node, databases),
+        // After a restart of the promoted node, Pacemaker could promote a backup that lacks writes.
+        ...(role === 'Promoted'
+          ? { fix: 'Pacemaker recovers the server at its next check of the resource.' }
+          : advise(lab, 'Restart it', actionRemedy('restart-backup', node))),
         node,
         subjects: [databaseResource],
         // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
@@ -113,15 +113,6 @@ function listRoleMismatchWarnings(
       },
     ];
   });
-}
-
-/** A restarted backup replaces all its databases with the active server's, so its surplus rows would be lost. */
-function adviseRestart(command: string, node: string, databases: PacemakerWarningFacts['databases']): Advice {
-  const rows = databases
-    .flatMap(({ replicas }) => replicas)
-    .find((replica) => replica.node === node && replica.sync?.surplusRows !== undefined)?.sync?.surplusRows;
-  if (rows === undefined) return adviseCommand(command);
-  return { fix: `The active server lacks ${rows}. Save from ${node} what you need, because \`${command}\` erases it.` };
 }
 
 /**
