@@ -7,7 +7,7 @@ import { quorate } from '../engine/quorate.ts';
 import { retryInNode } from '../engine/recipe-rows.ts';
 import { expectTutorialBasics } from '../engine/tutorial-basics.ts';
 import { until } from '../engine/until.ts';
-import { allLifecycleScenarios, testLabLifecycle } from './lab-life.ts';
+import { allLifecycleScenarios, nameLab, testLabLifecycle } from './lab-life.ts';
 import type { OtherEngine } from './other-engine.ts';
 
 /** The images that {@link testEveryRecipe} needs. */
@@ -28,16 +28,18 @@ export function testEveryRecipe(other: () => OtherEngine, refusedRecipes: readon
   testLabLifecycle(other, 'ovn-pacemaker', ['address=haproxy'], ['snapshot']);
 
   it('has what tutorials of OVN need', async ({ onTestFinished }) => {
-    onTestFinished(async () => void (await quorate('destroy', 'tutorial', '--yes')));
-    await expectQuorateSucceeds('deploy', 'ovn-raft', '--name', 'tutorial', '--nodes', '2', '--set', 'namespaces=true');
-    await expectTutorialBasics('tutorial');
+    const lab = nameLab('tutorial');
+    onTestFinished(async () => void (await quorate('destroy', lab, '--yes')));
+    await expectQuorateSucceeds('deploy', 'ovn-raft', '--name', lab, '--nodes', '2', '--set', 'namespaces=true');
+    await expectTutorialBasics(lab);
   });
 
   it('passes Ctrl+P and Ctrl+Q to a terminal at once', async ({ onTestFinished }) => {
-    onTestFinished(async () => void (await quorate('destroy', 'keys', '--yes')));
-    await expectQuorateSucceeds('deploy', 'postgres', '--name', 'keys', '--set', 'form=false');
+    const lab = nameLab('keys');
+    onTestFinished(async () => void (await quorate('destroy', lab, '--yes')));
+    await expectQuorateSucceeds('deploy', 'postgres', '--name', lab, '--set', 'form=false');
     const { engine } = other();
-    const id = (await engine.list('keys')).nodes[0]?.id ?? '';
+    const id = (await engine.list(lab)).nodes[0]?.id ?? '';
     const script = 'stty raw -echo; echo ready; for key in 1 2; do head -c 1 | od -An -tx1; done; sleep 60';
     const terminal = await engine.attach(id, ['sh', '-c', script], { tty: true });
     let printed = '';
@@ -59,11 +61,11 @@ export function testEveryRecipe(other: () => OtherEngine, refusedRecipes: readon
 /** Registers a test that an LXD node can run a nested instance. It is only for engines that run as root. */
 export function testNestedInstances(): void {
   it('runs an instance in a node of LXD', async ({ onTestFinished }) => {
-    onTestFinished(async () => void (await quorate('destroy', 'nested', '--yes')));
-    await expectQuorateSucceeds('deploy', 'lxd', '--name', 'nested', '--nodes', '1', '--set', 'instances=true');
-    await retryInNode('nested', 'node-1', 'lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny');
+    const lab = nameLab('nested');
+    onTestFinished(async () => void (await quorate('destroy', lab, '--yes')));
+    await expectQuorateSucceeds('deploy', 'lxd', '--name', lab, '--nodes', '1', '--set', 'instances=true');
     // Without the redirection, `lxc launch` would read a configuration from stdin.
-    await retryInNode('nested', 'node-1', 'lxc launch -q tiny c1 </dev/null');
-    expect(await retryInNode('nested', 'node-1', 'lxc exec c1 -- hostname </dev/null')).toBe('c1');
+    await retryInNode(lab, 'node-1', 'lxc launch -q tiny c1 </dev/null');
+    expect(await retryInNode(lab, 'node-1', 'lxc exec c1 -- hostname </dev/null')).toBe('c1');
   });
 }

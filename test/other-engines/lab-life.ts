@@ -31,6 +31,9 @@ export const allLifecycleScenarios: readonly LifecycleScenario[] = [
   'snapshot',
 ];
 
+/** Two test files can run at once on engines of the same kind, where labs of the same name would share a lock. */
+export const nameLab = (name: string): string => `${name}-${process.pid}`;
+
 /** The node to break. Every recipe has this node, and recovers from its loss automatically. */
 const victim = 'node-2';
 
@@ -48,7 +51,7 @@ export function testLabLifecycle(
   defineMore?: (lab: string) => void,
 ): void {
   const recipe = createRecipeStore().get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
-  const lab = `other-${kind}`;
+  const lab = nameLab(kind);
   const { write, read } = getRowCommands(kind);
   let isDeployed = false;
 
