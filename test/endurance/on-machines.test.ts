@@ -23,6 +23,11 @@ async function cutsOneDirection(lab: string): Promise<void> {
   await retryInNode(lab, 'node-1', 'ping -c1 -W2 node-2');
 }
 
+async function keepsUnitsActiveAfterClockStep(lab: string): Promise<void> {
+  const script = 'date -s "+10 seconds" >/dev/null; systemctl is-active postgresql@17-main';
+  expect((await quorate('exec', lab, 'node-2', '--', 'sh', '-c', script)).stdout).toBe('active\n');
+}
+
 const runsInstances = (client: string) => async (lab: string) => {
   await expectQuorateSucceeds('do', lab, 'launch', '--set', 'name=c1');
   expect(await retryInNode(lab, 'node-2', `${client} exec c1 -- hostname`)).toBe('c1');
@@ -60,7 +65,11 @@ async function mirrorsWithDrbd(lab: string): Promise<void> {
 // Two nodes each, because emulated machines are slow.
 testLabsOnTarget('vm', [
   { recipe: 'openattic', nodes: 2, more: mirrorsWithDrbd },
-  { recipe: 'postgres', nodes: 2, more: cutsOneDirection },
+  {
+    recipe: 'postgres',
+    nodes: 2,
+    more: (lab) => cutsOneDirection(lab).then(() => keepsUnitsActiveAfterClockStep(lab)),
+  },
   { recipe: 'ovn-raft', nodes: 2, settings: ['datapath=kernel'], more: forwardsInKernel },
   { recipe: 'microovn', nodes: 2, settings: ['datapath=kernel'], more: forwardsInKernel },
   { recipe: 'ovn-active-backup', nodes: 2 },

@@ -50,11 +50,11 @@ sub read_command_line { split /\0/, read_file("/proc/$_[0]{pid}/cmdline") // '' 
 # Returns when a process started, in seconds since 1970.
 sub start_time { now() - uptime() + $_[0]{ticks} / 100 }
 
-# Returns when the node started. A virtual machine sets its clock forward after its host has slept, which moves all start times with it.
-# The links in /dev keep the time at which the engine made them.
+# Returns when the node started. A virtual machine sets its clock forward after a pause or its host's sleep, and an emulated one whenever
+# it is busy. That moves all start times, but the links in /dev keep the time at which the engine made them.
 sub boot_time {
   my ($started, $linked) = (start_time(find_process(1) // { ticks => 0 }), (lstat '/dev/stdin')[9]);
-  return $linked && $linked + 60 < $started ? $linked : $started;
+  return $linked && $linked + 1 < $started ? $linked : $started;
 }
 
 # Returns a time before which a process cannot have started, even if the clock was set forward.
