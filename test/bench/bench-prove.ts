@@ -48,5 +48,4 @@ async function byHand({ steady, hold }: Waits): Promise<void> {
     await run('docker', ['start', `${lab}-node-${k}`]);
     await on(k, rejoined);
   }
-  await delay(steady);
 }

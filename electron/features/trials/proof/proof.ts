@@ -108,7 +108,7 @@ class ProofRun implements TrialConductor {
     const { deps } = stage;
     await stage.runStep('headline', 'Read the headline', async (task) => {
       const [observed, viewFromNewObservers] = await Promise.all([
-        observeLab(stage, task),
+        observeLab(stage, task, durationsMs.stableHeadline),
         inspectWithNewObservers(stage),
       ]);
       this.#initialState = { ...observed, viewFromNewObservers };
@@ -289,8 +289,10 @@ class ProofRun implements TrialConductor {
       const wasAnyNodeRestarted = restarted.length + restores.length > 0;
       const initialState = this.#initialState;
       if (wasAnyNodeRestarted && initialState !== null) {
-        await waitUntilReconnected(stage, task, initialState.viewFromNewObservers);
-        this.#updateView({ changes: listLabDifferences(initialState, await observeLab(stage, task)) });
+        const isAsBefore = await waitUntilReconnected(stage, task, initialState.viewFromNewObservers);
+        // Only a lab that has not recovered can still be changing.
+        const finalState = await observeLab(stage, task, isAsBefore ? 0 : durationsMs.stableHeadline);
+        this.#updateView({ changes: listLabDifferences(initialState, finalState) });
       } else this.#updateView({ changes: [] });
       await this.stores.results.storeProof(this.view, metadata).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
@@ -308,8 +310,12 @@ class ProofRun implements TrialConductor {
 }
 
 /** Waits until the lab's headline is stable. Returns the view, and the daemons that are stopped or paused. */
-async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
-  const view = await waitForStableHeadline(deps, lab, { signal, stableForMs: durationsMs.stableHeadline });
+async function observeLab(
+  { deps, lab }: TrialStage,
+  { signal }: StepTaskContext,
+  stableForMs: number,
+): Promise<ObservedLabState> {
+  const view = await waitForStableHeadline(deps, lab, { signal, stableForMs });
   return { view, heldDaemons: await findStoppedOrPausedDaemons(deps.engine, await deps.labs.requireResources(lab)) };
 }
 
@@ -321,9 +327,10 @@ const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
  * Waits until newly started observers, like those of the user's next command, report no new problem. The current
  * observers cannot tell, because after seeing a kill they give daemons time to reconnect before they warn. A timeout is
  * no failure: the comparison that follows lists what has changed.
+ * @returns false after a timeout
  */
-async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initialView: LabView): Promise<void> {
-  await new ConditionWaiter(durationsMs.reconnectPollInterval).waitAtMost(
+function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initialView: LabView): Promise<boolean> {
+  return new ConditionWaiter(durationsMs.reconnectPollInterval).waitAtMost(
     task,
     stage.scaleTimeout(durationsMs.reconnectTimeout),
     async () => {
