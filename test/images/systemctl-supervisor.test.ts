@@ -11,6 +11,12 @@ const show = (property: string) => node.systemctl(`show -P ${property} mine`).st
 const exits = (code: number, key = 'ExecStart') => `${key}=/bin/sh -c 'exit ${code}'`;
 const killsItself = "ExecStart=/bin/sh -c 'kill -USR1 $$$$'";
 
+test("creates the folders of the node's own tmpfiles.d, and none on this machine", async () => {
+  node.write('/etc/tmpfiles.d/mine.conf', 'd /run/mine 0750\n');
+  const { ended } = node.supervise('mine', 'Type=oneshot', `ExecStart=/bin/ls ${node.root}/run`);
+  expect(await ended).toBe('lock\nmine\nsystemctl\n');
+});
+
 describe('a list of exit statuses', () => {
   test.for([
     ['success', ['SuccessExitStatus=TEMPFAIL', exits(75)]],
