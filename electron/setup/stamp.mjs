@@ -4,15 +4,19 @@ import { dirname, join } from 'node:path';
 
 const skippedFolders = new Set(['node_modules', 'dist', 'output', 'release', '.git']);
 
-/** Yields a line with the path, size and modification time of each file at or below a path. */
-function* describeFiles(path) {
+/**
+ * Yields each file at or below a path in a fixed order, except in the folders of modules and build results.
+ * @param {string} path
+ * @returns {Generator<{ path: string; size: number; mtimeMs: number }>}
+ */
+export function* walkSources(path) {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined) return;
   if (!entry.isDirectory()) {
-    yield `${path} ${entry.size} ${entry.mtimeMs}`;
+    yield { path, size: entry.size, mtimeMs: entry.mtimeMs };
     return;
   }
-  for (const name of readdirSync(path).sort()) if (!skippedFolders.has(name)) yield* describeFiles(join(path, name));
+  for (const name of readdirSync(path).sort()) if (!skippedFolders.has(name)) yield* walkSources(join(path, name));
 }
 
 /**
@@ -21,7 +25,8 @@ function* describeFiles(path) {
  */
 export function fingerprintSources(paths) {
   const hash = createHash('sha256');
-  for (const path of paths) for (const line of describeFiles(path)) hash.update(`${line}\n`);
+  for (const path of paths)
+    for (const file of walkSources(path)) hash.update(`${file.path} ${file.size} ${file.mtimeMs}\n`);
   return hash.digest('hex');
 }
 

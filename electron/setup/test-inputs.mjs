@@ -1,12 +1,12 @@
-import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join, posix, relative, sep } from 'node:path';
+import { walkSources } from './stamp.mjs';
 
 // Decides which files can change the result of a test on real labs. A file counts unless a rule here excludes it.
 
 /** What no test on a real lab reads. */
-const unreadPaths = /^(docs\/|test\/(fixtures\/recordings|bench|pictures|lint)\/|[^/]+\.md$)/;
+const unreadPaths = /^(docs\/|test\/(fixtures\/recordings|bench|pictures|lint)\/|[^/]+\.md$)|\.tsbuildinfo$/;
 const testFilePattern = /\.(test|spec)\.ts$/;
 /** Matches the source of a test or helper that shows the user interface, or packs it. */
 const rendererUsePattern = /playwright|'serve'|'npm'/;
@@ -32,14 +32,12 @@ function listForeignFolders(testFile) {
   return Object.entries(products).flatMap(([name, { folders }]) => (used.includes(name) ? [] : folders));
 }
 
-/** Reads the working tree, committed or not. @returns {Map<string, Buffer>} the contents by path */
+/** Reads the project's files. A downloaded archive has no Git to list them. @returns {Map<string, Buffer>} the contents by path */
 function readSources(root) {
-  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const paths = execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 26 }).split('\0');
   return new Map(
-    paths
-      .filter((path) => path !== '' && !unreadPaths.test(path) && existsSync(join(root, path)))
-      .toSorted()
+    [...walkSources(root)]
+      .map(({ path }) => relative(root, path).replaceAll(sep, '/'))
+      .filter((path) => !unreadPaths.test(path))
       .map((path) => [path, readFileSync(join(root, path))]),
   );
 }

@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -46,7 +46,6 @@ describe('lab', () => { test('deploy', run); for (const name of ['a', 'b']) test
 
 test('a change discards only the results of the tests that it can affect', () => {
   const path = folderIn(tmpdir());
-  execFileSync('git', ['init', '-q', path()]);
   const write = (name: string, text: string) => {
     mkdirSync(dirname(path(name)), { recursive: true });
     appendFileSync(path(name), `${text}\n`);
@@ -71,6 +70,8 @@ test('a change discards only the results of the tests that it can affect', () =>
   };
   const expected = {
     'README.md': '',
+    'dist/cli.js': '',
+    'shared/tsconfig.tsbuildinfo': '',
     'shared/verdict/quorum.test.ts': '',
     [tests.cli]: 'cli',
     'test/engine/helper.ts': 'cli',
