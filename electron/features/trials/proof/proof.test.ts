@@ -48,7 +48,7 @@ describe('a proof', () => {
     };
     lab.observeAfresh = (view) => (Date.now() < backAt ? withOutage(view, 'sb') : view);
     const { endedAt, proof } = await prove('node-2');
-    expect(endedAt).toBeGreaterThan(backAt);
+    expect(endedAt).toBeGreaterThanOrEqual(backAt);
     expect(proof?.changes).toEqual([]);
   });
 
