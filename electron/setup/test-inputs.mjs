@@ -32,7 +32,10 @@ function listForeignFolders(testFile) {
   return Object.entries(products).flatMap(([name, { folders }]) => (used.includes(name) ? [] : folders));
 }
 
-/** Reads the project's files. A downloaded archive has no Git to list them. @returns {Map<string, Buffer>} the contents by path */
+/**
+ * Reads the project's files, without Git, which a bare machine lacks.
+ * @returns {Map<string, Buffer>} the contents by path
+ */
 function readSources(root) {
   return new Map(
     [...walkSources(root)]
