@@ -3,7 +3,7 @@ import type { LabEvent } from '../model/event.ts';
 import type { LabView } from '../model/lab.ts';
 import { plural } from '../text/sentences.ts';
 import { formatNodesOrZones, listWholeZones } from './node-names.ts';
-import { findOnsetTime, dropRepeatedLinkEvents } from './onset.ts';
+import { findOnsetEvent, findOnsetTime, dropRepeatedLinkEvents } from './onset.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 
 /** The number of characters that fit in a title. */
@@ -13,7 +13,8 @@ const maxStateLength = 44;
 export function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly IncidentFault[] {
   const warnings = lab.warnings.filter(({ code }) => code === 'link/cut' || code === 'link/slow');
   if (warnings.length === 0) return [];
-  const change = dropRepeatedLinkEvents(events).findLast(({ type, action }) => type === 'link' && action === 'change');
+  const linkEvents = dropRepeatedLinkEvents(events).filter(({ type }) => type === 'link');
+  const change = findOnsetEvent(linkEvents, 'change', ['heal']);
   const hasOneCutWarning = warnings.filter(({ code }) => code === 'link/cut').length === 1;
   const cutTopology = hasOneCutWarning ? describeCutTopology(lab) : null;
   return warnings.map((warning, index) => {

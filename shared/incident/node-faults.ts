@@ -7,7 +7,7 @@ import type { WarningCode } from '../model/warning-codes.ts';
 import { listZones } from '../model/zones.ts';
 import { plural } from '../text/sentences.ts';
 import { formatNodesOrZones, listWholeZones } from './node-names.ts';
-import { getEventTime } from './onset.ts';
+import { findOnsetEvent, getEventTime } from './onset.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 import { groupBy } from './group-by.ts';
 
@@ -110,10 +110,9 @@ export function mayBeFencing({ fencer, nodes }: IncidentFault, lab: FaultInput):
   return fencer !== undefined || (findFencing(lab) !== undefined && lab.nodes.some(hasJustExited));
 }
 
-/** Returns when a node was last cut, or null if the events do not show that. */
+/** Returns when a node was cut, or null if the events do not show that. */
 function findCutTime(node: string, events: readonly LabEvent[]): Millis | null {
-  const cut = events.findLast(
-    ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === node,
-  );
+  const nodeEvents = events.filter(({ type, actor_name }) => type === 'node' && actor_name === node);
+  const cut = findOnsetEvent(nodeEvents, 'cut', ['restore']);
   return cut === undefined ? null : getEventTime(cut);
 }

@@ -61,6 +61,19 @@ function reportsSameFaults(event: LabEvent, earlierEvent: LabEvent | undefined):
 }
 
 /**
+ * Finds the event with which a present state began, among the events that begin or end such a state. A view can show a
+ * state before its event has arrived, and the event of an earlier state must not date it then.
+ */
+export function findOnsetEvent(
+  events: readonly LabEvent[],
+  onsetAction: string,
+  endActions: readonly string[],
+): LabEvent | undefined {
+  const event = events.findLast(({ action }) => action === onsetAction || endActions.includes(action));
+  return event?.action === onsetAction ? event : undefined;
+}
+
+/**
  * Returns when the state that an event reports began. Null if the event came right after observation started, because
  * the state may then be older.
  */

@@ -5,7 +5,7 @@ import type { Warning } from '../model/warning.ts';
 import { formatList } from '../text/sentences.ts';
 import { getRolePhrases } from '../verdict/role-phrases.ts';
 import { getTally } from '../verdict/quorum.ts';
-import { findOnsetTime, getEventTime } from './onset.ts';
+import { findOnsetEvent, findOnsetTime, getEventTime } from './onset.ts';
 import { formatWarningTitle, getFirstSentence, summariseWarning } from './warning-text.ts';
 import { isServerDownWarning } from '../verdict/warning-kinds.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
@@ -53,7 +53,8 @@ function findServerLossTime({ node, database }: Warning, events: readonly LabEve
 function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<IncidentFault, 'eventText' | 'at'> {
   const { leaders } = getTally(database);
   const phrases = getRolePhrases(database);
-  const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
+  const databaseEvents = events.filter(({ actor_id }) => actor_id === database.id);
+  const event = findOnsetEvent(databaseEvents, 'split', ['active', 'none-active']);
   // The attribute `was` lists the leaders before the event.
   const earlierLeaders = event?.attributes['was']?.split(', ') ?? [];
   const newLeaders = leaders.filter((node) => !earlierLeaders.includes(node));
