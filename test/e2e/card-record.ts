@@ -47,6 +47,8 @@ export async function recordCard(page: Page): Promise<void> {
 
 /** What a user did in a story. */
 interface Plot {
+  /** When the fault was injected. Only set if the lab is real, and so has this machine's clock. */
+  readonly brokenAt?: number;
   /** When the repair was begun. */
   readonly repairedAt: number;
   /** The repairs that the card may recommend. */
@@ -59,12 +61,22 @@ interface Plot {
   readonly canRelapse?: boolean;
 }
 
+/** Whether a row of the timeline has a time of day from more than three seconds before this moment. */
+function hasRowBefore({ text }: CardState, moment: number): boolean {
+  const dayMs = 86_400_000;
+  return [...text.matchAll(/\| (\d\d):(\d\d):(\d\d) /g)].some(([, hour, minute, second]) => {
+    const ageMs = (moment - new Date(moment).setHours(Number(hour), Number(minute), Number(second)) + dayMs) % dayMs;
+    return ageMs > 3000 && ageMs < dayMs / 2;
+  });
+}
+
 /**
- * Checks that the recorded states tell one true story: the card never vanishes, raises no alarm and offers no repair
- * after the repair, and ends as recovered. The states are logged in the test's output folder.
+ * Checks that the recorded states tell one true story: the card never vanishes, tells nothing of an earlier incident,
+ * raises no alarm and offers no repair after the repair, and ends as recovered. The states are logged in the test's
+ * output folder.
  */
 export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
-  const { repairedAt, repairs, causesSplit = false, canRelapse = false } = plot;
+  const { brokenAt, repairedAt, repairs, causesSplit = false, canRelapse = false } = plot;
   const faultCount = (plot.faultCount ?? 1) + Number(causesSplit);
   const recorded = await page.evaluate(() => (globalThis as Recording).cardStates);
   const lines = recorded.map(({ at, text }) => `${new Date(at).toISOString()} ${text}`);
@@ -82,6 +94,7 @@ export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
       .map((state) => lines[recorded.indexOf(state)]);
   const falseStates = {
     vanished: list(story, ({ title }) => title === ''),
+    earlierIncident: list(story, (state) => brokenAt !== undefined && hasRowBefore(state, brokenAt)),
     recoveringTooEarly: list(repaired, ({ at }) => at < repairedAt),
     alarmAfterRepair: list(repaired, (state) => !isRepaired(state) || state.repairs.length > 0),
     relapse: list(from(isRecovered, story), (state) => !canRelapse && !isRecovered(state)),

@@ -82,6 +82,7 @@ export async function playStory(
   const database = (await client.call('recipe.list', {})).find(({ kind }) => kind === recipe)?.drills?.database;
   const leader = await leaderOf(client, lab, database ?? '');
   await recordCard(page);
+  const brokenAt = Date.now();
   await inject(client, lab, leader);
   const lastsUntilRepair = withoutFailover.includes(recipe) || faultCount > 1;
   // A client beside a primary that is cut off can go on, and LXD can wait for a paused leader for as long as it lasts.
@@ -114,7 +115,7 @@ export async function playStory(
   // A round of heartbeats that began during the fault can still end by marking a member Offline.
   const canRelapse = ['lxd', 'incus', 'incus-ovn'].includes(recipe);
   if (canRelapse) await expect.soft(incident.getByRole('status')).toContainText('Recovered', { timeout: 90_000 });
-  await expectOneStory(page, { repairedAt, repairs: repair, faultCount, causesSplit, canRelapse });
+  await expectOneStory(page, { brokenAt, repairedAt, repairs: repair, faultCount, causesSplit, canRelapse });
   const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
   if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
   await incident.getByRole('button', { name: 'Dismiss' }).click();
