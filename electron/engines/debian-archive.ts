@@ -58,7 +58,7 @@ export async function buildWithArchiveFallback(
   onLine("A Debian suite has left the mirrors. Build again with Debian's archive");
   // With this form of tag, `quorate doctor --clean` removes the variant if this process is killed.
   const variantTag = `quorate/base:${randomBytes(4).toString('hex')}`;
-  const context = await readBuildContext(join(packageRoot, 'resources', 'debian-archive'), 'debian-archive');
+  const context = readBuildContext(join(packageRoot, 'resources', 'debian-archive'), 'debian-archive');
   // The variant depends on what the mirrors have today, so a unique file keeps the engine from using its cache.
   const files = [...context.files, { path: 'tag', content: Buffer.from(variantTag), mode: 0o644 }];
   await build(variantTag, await packBuildContext({ ...context, files }, image.parentTag));

@@ -11,7 +11,7 @@ describe('a build context', () => {
     await mkdir(join(folder, path, '..'), { recursive: true });
     await writeFile(join(folder, path), text);
   };
-  const hash = async (parent = 'quorate/base:trixie') => hashBuildContext(await readBuildContext(folder, 'x'), parent);
+  const hash = (parent = 'quorate/base:trixie') => hashBuildContext(readBuildContext(folder, 'x'), parent);
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'quorate-test-'));
     await write('Dockerfile', 'ARG PARENT\nFROM ${PARENT}\nCOPY root/ /\n');
@@ -20,13 +20,13 @@ describe('a build context', () => {
   afterEach(() => rm(folder, { recursive: true }));
 
   it('has a hash that depends only on its files and its parent', async () => {
-    const first = await hash();
+    const first = hash();
     expect(first).toMatch(/^[0-9a-f]{8}$/);
     await write('README.md', 'words');
     await write('src/daemon.ts', 'code');
     await write('.hidden', 'x');
-    expect(await hash()).toBe(first);
-    expect(await hash('quorate/base:other')).not.toBe(first);
+    expect(hash()).toBe(first);
+    expect(hash('quorate/base:other')).not.toBe(first);
     const changed = new Set([first]);
     for (const [path, text] of [
       ['root/etc/a', 'b'],
@@ -35,7 +35,7 @@ describe('a build context', () => {
       ['root/src/kept', 'deeper folders of that name belong to it'],
     ] as const) {
       await write(path, text);
-      changed.add(await hash());
+      changed.add(hash());
     }
     expect(changed.size).toBe(5);
   });
@@ -48,7 +48,7 @@ describe('a build context', () => {
     ['ARG PARENT=quorate/base:bookworm\nFROM ${PARENT}\n', 'base:bookworm', 'ARG PARENT=quorate/p:1\nFROM ${PARENT}\n'],
   ])('has the parent that its Dockerfile names (%j)', async (text, parent, packed) => {
     await write('Dockerfile', text);
-    const context = await readBuildContext(folder, 'x');
+    const context = readBuildContext(folder, 'x');
     expect(context.parent).toBe(parent);
     const dockerfile = (await readFirstTarFileTail(await packBuildContext(context, 'quorate/p:1'), 10_000))?.bytes;
     expect(Buffer.from(dockerfile ?? []).toString()).toBe(packed);
@@ -62,16 +62,16 @@ describe('a build context', () => {
     await write('lxd/root/not', 'this');
     folder = join(root, 'incus');
     try {
-      const before = await hash();
-      expect((await readBuildContext(folder, 'x')).files.map(({ path }) => path)).toEqual([
+      const before = hash();
+      expect(readBuildContext(folder, 'x').files.map(({ path }) => path)).toEqual([
         'Dockerfile',
         'common/root/b',
         'root/c',
       ]);
       await write('../lxd/common/root/b', 'other');
-      expect(await hash()).not.toBe(before);
+      expect(hash()).not.toBe(before);
       await rm(join(root, 'lxd'), { recursive: true });
-      await expect(readBuildContext(folder, 'x')).rejects.toMatchObject({ code: 'input/unknown' });
+      expect(() => readBuildContext(folder, 'x')).toThrow(expect.objectContaining({ code: 'input/unknown' }));
     } finally {
       folder = root;
     }
@@ -79,7 +79,7 @@ describe('a build context', () => {
 
   it('has executable scripts, whatever their mode in the checkout', async () => {
     await write('root/run', '#!/bin/sh\n');
-    const { files } = await readBuildContext(folder, 'x');
+    const { files } = readBuildContext(folder, 'x');
     expect(Object.fromEntries(files.map(({ path, mode }) => [path, mode]))).toEqual({
       Dockerfile: 0o644,
       'root/etc/a': 0o644,
@@ -88,8 +88,10 @@ describe('a build context', () => {
   });
 
   it('is refused without a folder or a Dockerfile', async () => {
-    await expect(readBuildContext(join(folder, 'none'), 'none')).rejects.toMatchObject({ code: 'input/unknown' });
+    expect(() => readBuildContext(join(folder, 'none'), 'none')).toThrow(
+      expect.objectContaining({ code: 'input/unknown' }),
+    );
     await rm(join(folder, 'Dockerfile'));
-    await expect(readBuildContext(folder, 'x')).rejects.toMatchObject({ code: 'input/unknown' });
+    expect(() => readBuildContext(folder, 'x')).toThrow(expect.objectContaining({ code: 'input/unknown' }));
   });
 });

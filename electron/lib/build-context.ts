@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { packTar, type TarFile } from './tar.ts';
@@ -33,27 +33,28 @@ const includeLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+
  * begin with `#!` are executable, since a checkout may have lost their mode.
  * @throws LabError 'input/unknown' if there is no such folder or no Dockerfile in it
  */
-export async function readBuildContext(folder: string, name: string): Promise<BuildContext> {
-  const files = await readFiles(folder).catch((cause: unknown) => {
-    throw new LabError('input/unknown', `There is no image "${name}".`, { cause });
-  });
+export function readBuildContext(folder: string, name: string): BuildContext {
+  const readOrRefuse = (root: string, subfolder: string, message: string) => {
+    try {
+      return readFiles(root, subfolder);
+    } catch (cause) {
+      throw new LabError('input/unknown', message, { cause });
+    }
+  };
+  const files = readOrRefuse(folder, '', `There is no image "${name}".`);
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
   if (dockerfile === undefined) throw new LabError('input/unknown', `The image "${name}" has no Dockerfile.`);
   const text = Buffer.from(dockerfile.content).toString();
   const [, , parent = 'base', debianRelease = 'trixie'] = parentLine.exec(text) ?? [];
-  const includedFiles = await Promise.all(
-    [...text.matchAll(includeLine)].map(([line, otherImage = '', subfolder = '']) =>
-      readFiles(join(folder, '..', otherImage), subfolder).catch((cause: unknown) => {
-        throw new LabError(
-          'input/unknown',
-          `The Dockerfile of "${name}" has the line "${line}", but there is no such folder.`,
-          { cause },
-        );
-      }),
+  const includedFiles = [...text.matchAll(includeLine)].flatMap(([line, otherImage = '', subfolder = '']) =>
+    readOrRefuse(
+      join(folder, '..', otherImage),
+      subfolder,
+      `The Dockerfile of "${name}" has the line "${line}", but there is no such folder.`,
     ),
   );
   return {
-    files: sortByPath([...files, ...includedFiles.flat()]),
+    files: sortByPath([...files, ...includedFiles]),
     parent: parent === 'base' ? `base:${debianRelease}` : parent,
   };
 }
@@ -81,22 +82,22 @@ export function packBuildContext(context: BuildContext, parentTag: string): Prom
   );
 }
 
-/** Reads the files below `root/subfolder` recursively, with paths relative to `root`. */
-async function readFiles(root: string, subfolder = ''): Promise<readonly TarFile[]> {
+/**
+ * Reads the files below `root/subfolder` recursively, with paths relative to `root`. Each deploy waits for this, and
+ * with so many small files, the asynchronous calls of Node take several times as long.
+ */
+function readFiles(root: string, subfolder = ''): readonly TarFile[] {
   const isRoot = subfolder === '';
-  const entries = await readdir(join(root, subfolder), { withFileTypes: true });
+  const entries = readdirSync(join(root, subfolder), { withFileTypes: true });
   const visible = entries.filter((entry) => !entry.name.startsWith('.'));
   const contextEntries = isRoot ? visible.filter(({ name }) => name !== 'src' && name !== 'README.md') : visible;
-  const files = await Promise.all(
-    contextEntries.map(async (entry): Promise<readonly TarFile[]> => {
-      const path = isRoot ? entry.name : `${subfolder}/${entry.name}`;
-      if (entry.isDirectory()) return readFiles(root, path);
-      if (!entry.isFile()) return [];
-      const content = await readFile(join(root, path));
-      return [{ path, content, mode: content.subarray(0, 2).toString() === '#!' ? 0o755 : 0o644 }];
-    }),
-  );
-  return sortByPath(files.flat());
+  return contextEntries.flatMap((entry): readonly TarFile[] => {
+    const path = isRoot ? entry.name : `${subfolder}/${entry.name}`;
+    if (entry.isDirectory()) return readFiles(root, path);
+    if (!entry.isFile()) return [];
+    const content = readFileSync(join(root, path));
+    return [{ path, content, mode: content.subarray(0, 2).toString() === '#!' ? 0o755 : 0o644 }];
+  });
 }
 
 function sortByPath(files: readonly TarFile[]): readonly TarFile[] {

@@ -37,9 +37,9 @@ export interface ExternalImageSources {
 }
 
 /** Reads the build source of an image from its folder within `imagesFolder`. @throws LabError 'input/unknown' */
-export async function readImageFolder(imagesFolder: string, name: string): Promise<BuildSource> {
+export function readImageFolder(imagesFolder: string, name: string): BuildSource {
   if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new LabError('input/unknown', `There is no image "${name}".`);
-  const context = await readBuildContext(join(imagesFolder, name), name);
+  const context = readBuildContext(join(imagesFolder, name), name);
   return {
     parent: context.parent,
     tag: (parentTag) => `quorate/${name}:${hashBuildContext(context, parentTag)}`,

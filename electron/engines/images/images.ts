@@ -80,7 +80,7 @@ export class Images {
   async tag(name: string): Promise<string> {
     const baseSuite = parseBaseSuite(name);
     if (baseSuite !== null) return `quorate/base:${baseSuite}`;
-    const source = await this.readSource(name);
+    const source = this.readSource(name);
     return source.tag(await this.tag(source.parent));
   }
 
@@ -114,7 +114,7 @@ export class Images {
     if (this.failures.size === 0) return null;
     // Walk from the image towards the base. Once an image exists or is being built, the failures of its ancestors no
     // longer matter.
-    for (const ancestor of (await this.listLineage(name)).toReversed()) {
+    for (const ancestor of this.listLineage(name).toReversed()) {
       if ((await this.state(ancestor)) !== 'to-build') return null;
       const failure = this.failures.get(ancestor);
       if (failure !== undefined) return failure;
@@ -150,7 +150,7 @@ export class Images {
     };
     try {
       this.publishLogLine(name, `Build ${tag}`);
-      return await this.scheduler.runInForeground(await this.listLineage(name), () =>
+      return await this.scheduler.runInForeground(this.listLineage(name), () =>
         this.joinBuild(name, engine, reportLine, signal),
       );
     } finally {
@@ -180,7 +180,7 @@ export class Images {
    */
   async prebuild(name: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     if ((await this.state(name)) === 'ready') return;
-    for (const ancestor of await this.listLineage(name)) {
+    for (const ancestor of this.listLineage(name)) {
       const failure = await this.findFailure(ancestor);
       if (failure !== null) throw fromWireError(failure);
       const build = (buildSignal: AbortSignal) =>
@@ -210,7 +210,7 @@ export class Images {
   async findProgress(name: string): Promise<ImageBuildProgress | null> {
     if (!this.imagesBeingBuilt.includes(name)) return null;
     // Reading a lineage reads all files of its images, which is too slow for each line of output.
-    const lineage = this.lineages.get(name) ?? (await this.listLineage(name));
+    const lineage = this.lineages.get(name) ?? this.listLineage(name);
     this.lineages.set(name, lineage);
     const index = lineage.findIndex((ancestor) => this.linesOfRunningBuilds.has(ancestor));
     const line = this.linesOfRunningBuilds.get(lineage[index] ?? '');
@@ -224,9 +224,9 @@ export class Images {
   }
 
   /** Lists the image and its ancestors, starting with the base image. */
-  private async listLineage(name: string): Promise<readonly string[]> {
+  private listLineage(name: string): readonly string[] {
     if (parseBaseSuite(name) !== null) return [name];
-    return [...(await this.listLineage((await this.readSource(name)).parent)), name];
+    return [...this.listLineage(this.readSource(name).parent), name];
   }
 
   /** Starts the build of an image on an engine, or joins the build that is already running there. */
@@ -268,7 +268,7 @@ export class Images {
     const tag = await this.tag(name);
     if (await canBuildOn(engine, tag)) return tag;
     const build = async () => {
-      const source = await this.readSource(name);
+      const source = this.readSource(name);
       const parentTag = await this.joinBuild(source.parent, engine, onLine, signal);
       const buildOwnSteps = (onBuildLine: (line: string) => void) => {
         onBuildLine(`Build ${tag}`);
@@ -340,7 +340,7 @@ export class Images {
     for (const listener of this.buildListeners) listener();
   }
 
-  private async readSource(name: string): Promise<BuildSource | CompoundBuildSource> {
+  private readSource(name: string): BuildSource | CompoundBuildSource {
     return this.externalSources?.findBuildSource(name) ?? readImageFolder(this.imagesFolder, name);
   }
 }

@@ -17,7 +17,7 @@ const readDiskContext = () => readBuildContext(join(packageRoot, 'resources', 'i
  * Returns a hash of everything that a virtual machine's disk contains in addition to the files of its container image.
  */
 export async function getDiskVersion(): Promise<string> {
-  return hashBuildContext(await readDiskContext(), await readFile(initProgramPath, 'utf8'));
+  return hashBuildContext(readDiskContext(), await readFile(initProgramPath, 'utf8'));
 }
 
 /**
@@ -33,7 +33,7 @@ export async function withVirtualMachineImage<T>(
   signal: AbortSignal,
 ): Promise<T> {
   const { architecture, config } = await getContainerImageFiles(localImages, tag);
-  const context = await readDiskContext();
+  const context = readDiskContext();
   const files = [...context.files, { path: 'init-files.tar', content: await packInitFiles(config), mode: 0o644 }];
   // If this process is killed, the temporary image is left behind. The `quorate/` tag lets `quorate doctor` find it.
   const temporaryTag = `quorate/disk:${randomBytes(4).toString('hex')}`;
