@@ -139,6 +139,29 @@ test('measures the usage of nodes for a viewer, but not for a run', async () => 
   release();
 });
 
+test('closes the observers at once after their last use by a run, and forgets that the lab was forming', async () => {
+  await lab.labs.listSummaries();
+  vi.useFakeTimers();
+  lab.labs.setRun('a', 'run-1', { isDeploy: true });
+  const release = lab.labs.keepObserving('a', true);
+  lab.script.update({ services: new Map([['node-1', ['central']]]) });
+  await vi.advanceTimersByTimeAsync(500);
+  release();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(lab.script.open).toBe(0);
+  lab.labs.setRun('a', null);
+  await vi.advanceTimersByTimeAsync(500);
+  expect((await lab.labs.listSummaries()).find(({ name }) => name === 'a')?.state).toBe('unknown');
+});
+
+test('leaves the observers open after their last use by a run while the list of labs is watched', async () => {
+  await new Promise((resolve) => lab.labs.watchList(resolve));
+  vi.useFakeTimers();
+  lab.labs.keepObserving('a', true)();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(lab.script.open).toBe(1);
+});
+
 test('combines changes even if one view takes longer than a frame', async ({ onTestFinished }) => {
   await lab.labs.listSummaries();
   let clock = performance.now() + 1000;

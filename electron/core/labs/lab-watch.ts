@@ -240,11 +240,11 @@ export class LabWatch {
     this.dependencies.recorder.setObserving(this.dependencies.lab, false);
     this.#stopWatchingForSleep();
     this.#views.endObservation();
-    // Without observers, the end of a snapshot or of another process's run would never be noticed, so forget that
-    // state. The same goes for an interruption.
+    // Without observers, the end of a snapshot or of a run would never be noticed, so forget that state. The same goes
+    // for an interruption.
     const { snapshotPause, warnings = [] } = this.#lastSeen ?? {};
-    if (snapshotPause !== undefined || isChangedByOtherProcess({ warnings }) || warnings.some(isAboutInterruption))
-      this.#lastSeen = null;
+    const hasRun = this.#runId !== null || isChangedByOtherProcess({ warnings });
+    if (snapshotPause !== undefined || hasRun || warnings.some(isAboutInterruption)) this.#lastSeen = null;
   }
 
   /** True while it is unknown whether a snapshot or a fault has paused a node. No view is sent during that time. */

@@ -117,7 +117,8 @@ test.for(['watchEvents', 'keepObserving', 'setRun'] as const)(
     onTestFinished(() => labs.close());
     const listing = vi.spyOn(lab.engine, 'list');
     if (call === 'setRun') labs.setRun('a', 'run-1');
-    else labs[call]('a', () => undefined);
+    else if (call === 'keepObserving') labs.keepObserving('a');
+    else labs.watchEvents('a', () => undefined);
     await vi.waitFor(() => expect(listing).toHaveResolved());
     await lab.engine.nodes.disconnect(lab.getNodeId('node-2'), 'a-mgmt');
     const actions: string[] = [];

@@ -193,9 +193,12 @@ export class Labs {
   /**
    * Keeps observing a lab during a run, so that the run's waits do not have to start the observers. Returns a function
    * that stops observing.
+   * @param isLastUse set if the run needs no view after that. The observers then close at once, unless the lab has
+   *   other watchers, or the list of labs is watched, which shows their last view.
    */
-  keepObserving(lab: string): () => void {
-    return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, needsUsage: false });
+  keepObserving(lab: string, isLastUse = false): () => void {
+    const needsOneView = isLastUse && this.#listListeners.size === 0;
+    return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, needsUsage: false, needsOneView });
   }
 
   /** Sends all events so far, then new ones in batches. Returns a function that unsubscribes. */

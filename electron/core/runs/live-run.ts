@@ -90,6 +90,11 @@ export class LiveRun {
     return this.plan.planRepair?.() ?? null;
   }
 
+  /** Whether further steps will be planned when the present ones are done. */
+  get hasFurtherPlans(): boolean {
+    return this.plan.followUps !== undefined || this.plan.planNext !== undefined;
+  }
+
   get state(): RunState {
     return this.#state;
   }

@@ -18,7 +18,7 @@ function openDuring(kind: 'deploy' | 'action', ...steps: readonly Step[]): reado
     return () => (changed = () => undefined);
   };
   const release = observeDuringRun(
-    { kind, lab: 'a', record, watch },
+    { kind, lab: 'a', record, watch, hasFurtherPlans: false },
     { keepObserving: () => ((isOpen = true), () => (isOpen = false)) },
   );
   const seen = [isOpen];
@@ -46,6 +46,26 @@ it('opens the status sources one step before the first wait', () => {
 
 it('opens those of a deploy with its first wait', () => {
   expect(openDuring('deploy', commands, wait, commands)).toEqual([false, false, true, true, false]);
+});
+
+it.each([
+  ['ends with its steps', false, [true, 'released']],
+  ['has further plans', true, [false]],
+])('after the last step of a deploy that %s, observes only if a step can follow', (_words, hasFurtherPlans, calls) => {
+  const record = new ExecutionRecord([wait], createDockerCommandLines('docker'), 'a');
+  const seen: unknown[] = [];
+  const watch = (onValue: (view: never) => void) => {
+    for (const state of ['running', 'done'] as const) {
+      for (const step of record.steps) step.state = state;
+      onValue(undefined as never);
+    }
+    return () => undefined;
+  };
+  observeDuringRun(
+    { kind: 'deploy', lab: 'a', record, watch, hasFurtherPlans },
+    { keepObserving: (_lab, isLastUse) => (seen.push(isLastUse), () => seen.push('released')) },
+  );
+  expect(seen).toEqual(calls);
 });
 
 it.each([

@@ -9,16 +9,21 @@ import type { LiveRun } from './live-run.ts';
  *   earlier steps.
  * - In a deploy, only at the first wait, since observing a cluster while it forms costs more time than it saves.
  * - In a run without a wait, at the start, because actions and drills may need views.
+ *
+ * In a deploy, it ends with the last step, because the first probes of the new lab would hold up the end of the run.
  * @returns a function that ends the observation
  */
 export function observeDuringRun(
-  run: Pick<LiveRun, 'kind' | 'lab' | 'record' | 'watch'>,
+  run: Pick<LiveRun, 'kind' | 'lab' | 'hasFurtherPlans' | 'record' | 'watch'>,
   labs: Pick<Labs, 'keepObserving'>,
 ): () => void {
   let stopObserving: (() => void) | null = null;
   const stopWatchingRun = run.watch(() => {
-    const stepsAhead = run.kind === 'deploy' ? 0 : 1;
-    if (isWaitNear(run.record.steps, stepsAhead)) stopObserving ??= labs.keepObserving(run.lab);
+    const { steps } = run.record;
+    const isDeploy = run.kind === 'deploy';
+    const endsEarly = isDeploy && !run.hasFurtherPlans;
+    if (endsEarly && steps.every(({ state }) => state === 'done')) stopObserving?.();
+    else if (isWaitNear(steps, isDeploy ? 0 : 1)) stopObserving ??= labs.keepObserving(run.lab, endsEarly);
   });
   return () => {
     stopWatchingRun();
