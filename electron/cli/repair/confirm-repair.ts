@@ -5,6 +5,7 @@ import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import { formatRemedyTitle, needsConfirmation } from '../../../shared/text/remedy-title.ts';
 import { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
 import { chooseCommandNode } from '../../../shared/verdict/command-node.ts';
+import { describeDiscardedWrites } from '../../../shared/verdict/discarded-writes.ts';
 import { forecastPromotion } from '../../../shared/verdict/promotion-forecast.ts';
 import { isNodeRemoval } from '../../../shared/verdict/remedy.ts';
 import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
@@ -56,7 +57,7 @@ export async function confirmRepair(
 
 const needsQuoting = (command: string): boolean => /[^\w ./:=-]/.test(command);
 
-/** Formats the repair's title and command and, for a promotion, its forecast. */
+/** Formats the repair's title and command, and the forecast of a promotion or of an old primary's return. */
 function describeChosenRepair({ view, actions, repair }: ChosenRepair): readonly string[] {
   const { remedy } = repair;
   const heading = `Repair ${repair.number} of ${view.name}:`;
@@ -67,7 +68,8 @@ function describeChosenRepair({ view, actions, repair }: ChosenRepair): readonly
     ];
   const lines = [`${heading} ${formatRemedyTitle(remedy, actions).replace(/…$/, '')}`, `  ${describeRepair(repair)}`];
   const forecast = forecastRepair({ view, actions, repair });
-  if (forecast === null) return lines;
+  const discardedWrites = describeDiscardedWrites(view.databases, remedy);
+  if (forecast === null) return discardedWrites === null ? lines : [...lines, discardedWrites];
   // The risk is printed as a warning, so the forecast need not repeat it.
   const forecastText = listLossesInRisk({ view, actions, repair }).reduce(
     (text, sentence) => text.replace(` ${sentence}`, ''),

@@ -52,7 +52,7 @@ function describeFault(fault: StoryFault, input: StoryInput, since: Millis): Cau
   const name = (names: readonly string[]) => formatNodesOrZones(names, lab.nodes);
   const details = [
     ...(listWholeZones(nodes, lab.nodes).length > 0 ? [words.zoneMembers(formatNodeList(nodes))] : []),
-    ...(at === null ? [] : describeFormerRoles(nodes, actsFrom, input)),
+    ...(at === null ? [] : describeFormerRoles(nodes, fault, actsFrom, input)),
   ];
   const cause = { fault, at, actsFrom, details };
   if (act === undefined) return { ...cause, text: eventText };
@@ -73,11 +73,17 @@ function describeAct({ verb, title }: UserAct, nodeNames: string): string {
   return verb === 'other' || isTrialKind(verb) ? words.youRan(title) : `${words.acts[verb]} ${nodeNames}`.trim();
 }
 
-/** Says what each of these nodes led at a time. */
-function describeFormerRoles(nodes: readonly string[], time: Millis, { lab, events }: StoryInput): readonly string[] {
+/** Says what each of these nodes led at a time, of the databases that a fault affects. */
+function describeFormerRoles(
+  nodes: readonly string[],
+  { kind, warnings }: StoryFault,
+  time: Millis,
+  { lab, events }: StoryInput,
+): readonly string[] {
+  const isAffected = (id: string) => kind !== 'warning' || warnings.some(({ database = id }) => database === id);
   const leaders = lab.databases.map((database) => findLeaderAt(database, events, time));
   return nodes.flatMap((node) => {
-    const led = lab.databases.filter((_, index) => leaders[index] === node);
+    const led = lab.databases.filter(({ id }, index) => leaders[index] === node && isAffected(id));
     return led.length === 0
       ? []
       : [words.formerRole(nodes.length === 1 ? null : node, formatLeadingRoles(led, lab.databases))];

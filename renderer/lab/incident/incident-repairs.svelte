@@ -1,6 +1,7 @@
 <script lang="ts">
   import { innerHeight } from 'svelte/reactivity/window';
   import { describeRepairEffect } from '../../../shared/incident/repair-effect.ts';
+  import { describeDiscardedWrites } from '../../../shared/verdict/discarded-writes.ts';
   import Fold from '../../parts/fold.svelte';
   import RichText from '../../parts/rich-text.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
@@ -8,6 +9,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import type { IncidentCardModel } from './incident-state.svelte.ts';
+  import { hasKeptLeader } from './leadership.ts';
   import RepairButton from './repair-button.svelte';
 
   /** The foot of the incident card: one safe repair with its effect. The other repairs are folded. */
@@ -26,6 +28,8 @@
   const effectText = $derived(
     mainRepair && lab.view && describeRepairEffect(lab.view, mainRepair.remedy, lab.recipe?.actions ?? []),
   );
+  const failedOver = $derived(lab.view?.databases.filter((one) => !hasKeptLeader(one, lab.events, incident.faults)));
+  const lossText = $derived(mainRepair && describeDiscardedWrites(failedOver ?? [], mainRepair.remedy));
 </script>
 
 <!-- For a repair that types a command into a node's shell, shows that command. -->
@@ -39,6 +43,7 @@
       <RepairButton repair={mainRepair} isPrimary />
       {@render command(mainRepair)}
       {#if effectText}<p class="sub t12 effect"><RichText text={effectText} /></p>{/if}
+      {#if lossText}<p class="t12 effect"><RichText text={lossText} /></p>{/if}
     </div>
   {:else if ledBy === 'trial'}<p class="repair sub t12">{words.trialNote}</p>
   {:else if hasOnlyRiskyRepairs}<p class="repair sub">{words.noSafeRepair}</p>{/if}

@@ -3,6 +3,7 @@ import { getEventTime } from '../../../shared/incident/onset.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
 import { eventBurstMs } from '../recorder/marks.ts';
 
 /** A report of who leads a database. */
@@ -44,6 +45,16 @@ export const findLeaderAt = (
 export const findLastLeader = (database: DatabaseView, events: readonly LabEvent[], time: Millis): string | null =>
   listLeadership(database, events).findLast(({ at, leader }) => at <= time && typeof leader === 'string')?.leader ??
   null;
+
+/** Whether the present leader of a database is known to have led when each of these faults began. */
+export const hasKeptLeader = (
+  database: DatabaseView,
+  events: readonly LabEvent[],
+  faults: readonly IncidentFault[],
+): boolean =>
+  faults.every(
+    ({ at }) => at !== null && findLeaderAt(database, events, at - eventBurstMs) === getTally(database).leader,
+  );
 
 /** Returns the leader of a database if a fault has taken it down, or has cut it off from most nodes. */
 export function findHitLeader(

@@ -9,6 +9,7 @@ import type { WritePause } from '../../../shared/model/writing.ts';
 import { buildRecorderEvent, nb, sampleRecordingStartedAt } from '../../../test/fakes/renderer/record.ts';
 import { buildViewWithLinkFaults, partitionFaults } from '../../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
+import { hasKeptLeader } from './leadership.ts';
 import { buildIncidentTimeline } from './timeline.ts';
 
 const at = (seconds: number) => sampleRecordingStartedAt + seconds * 1000;
@@ -56,6 +57,26 @@ it('tells a kill, the outage and the takeover, with the timer that explains the 
       explanation: { ms: 17_100, text: expect.stringMatching(/timer of OVN NB is 16\ss/) },
     },
   ]);
+});
+
+it.each([
+  ['nb', ['It was the leader of OVN NB.']],
+  ['other', []],
+])('names only the roles that a past fault of the database %s has affected', (id, details) => {
+  const lab = buildLab([], { databases: [raft, { ...raft, id: 'other', short: 'Other' }] });
+  const warnings = [{ code: 'replica/blocked', node: 'node-1', database: id, message: 'Blocked.' } as const];
+  const faults = analyseFaults({ ...lab, warnings }, []).faults.map((one) => ({ ...one, at: at(9), endedAt: at(20) }));
+  const input = { lab, events: before, acts: [], faults, writePauses: [], writtenDatabase: 'nb' };
+  expect(buildIncidentTimeline(input)[0]?.details).toEqual(details);
+});
+
+it.each([
+  ['is kept', before, true],
+  ['has changed', [opened(0), leads(1, 'node-2'), leads(12, 'node-1')], false],
+  ['was not observed at the fault', [opened(11), leads(12, 'node-1')], false],
+])('knows whether a repair can follow a failover if the leader %s', (_words, events, isKept) => {
+  const { faults } = analyseFaults(buildLab([{}, killed(10)]), events);
+  expect(hasKeptLeader(raft, events, faults)).toBe(isKept);
 });
 
 const listExplainedMs = (...input: Parameters<typeof build>) =>
