@@ -29,9 +29,13 @@ export class LabResources {
     return this.listing.nodes.length + this.listing.networks.length === 0;
   }
 
+  get hasLostNodes(): boolean {
+    return this.#lostNodes.length > 0;
+  }
+
   /** The listed nodes, followed by the lost ones. */
   get nodes(): readonly FoundNode[] {
-    return this.#lostNodes.length === 0 ? this.listing.nodes : [...this.listing.nodes, ...this.#lostNodes];
+    return this.hasLostNodes ? [...this.listing.nodes, ...this.#lostNodes] : this.listing.nodes;
   }
 
   /** The request that the lab was deployed with, read from its labels. */

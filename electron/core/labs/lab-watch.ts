@@ -261,6 +261,11 @@ export class LabWatch {
   #publishView(): void {
     this.#checkForSleep();
     if (this.#isSnapshotStateUnknown) return;
+    // As during a run of this backend, a node that vanishes was removed on purpose.
+    if (this.#resources.hasLostNodes && this.isChangedByOtherProcess === true) {
+      this.#resources.forgetLostNodes();
+      this.#observe();
+    }
     const observations = this.#views.readObservations(this.#viewContext);
     const view = this.buildView(observations);
     if (view === null || this.#views.isCausePending) return;

@@ -87,6 +87,23 @@ it('records none in the last steps of a deploy, when all nodes are members', asy
   await expectNoIncidentUntilUnlocked();
 });
 
+it.each([
+  ['a run of another process', true, ['running', 'running']],
+  ['someone else', false, ['running', 'running', 'gone']],
+])('shows a node as gone only if no run removes it: %s', async (_words, hasRun, states) => {
+  isLocked = false;
+  lab.script.update({ databases: [cluster(['up', 'up', 'up'])] });
+  openPage();
+  await seconds(2);
+  isLocked = hasRun;
+  await seconds(1);
+  await lab.engine.nodes.remove(lab.getNodeId('node-2'));
+  await seconds(1);
+  isLocked = false;
+  await seconds(10);
+  expect(view.nodes.map(({ state }) => state).toSorted((a, b) => b.localeCompare(a))).toEqual(states);
+});
+
 it('records none for a node that a run of another process has just killed', async () => {
   isLocked = false;
   lab.script.update({ databases: [cluster(['up', 'up', 'up'])] });
