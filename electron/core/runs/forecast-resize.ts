@@ -3,6 +3,7 @@ import { emptyResizeForecast, type ResizeForecast } from '../../../shared/model/
 import { noZone } from '../../../shared/model/zone-layout.ts';
 import { forecastResize } from '../../../shared/verdict/resize-forecast.ts';
 import type { Resize } from '../../../shared/verdict/resized-lab.ts';
+import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import { listMembersWithoutContainer } from '../labs/members-without-container.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
 import { buildJoinSteps, readLabForJoin } from './add-member.ts';
@@ -42,7 +43,11 @@ export async function forecastRemoval(
   request: RemovalRequest,
 ): Promise<ResizeForecast> {
   const [lab] = await Promise.all([readLab(deps, name), planner.removeMember(name, request)]);
-  return forecast(lab, { kind: 'remove', node: request.node });
+  const { node } = request;
+  const hasContainer = lab.resources.nodes.some((one) => one.node === node);
+  if (!hasContainer && lab.view !== null && !listMembersWithoutContainer(lab.resources, lab.view).includes(node))
+    throw createNoSuchNodeError(name, node, lab.resources.nodes);
+  return forecast(lab, { kind: 'remove', node });
 }
 
 function forecast({ recipe, ...lab }: LabWithRecipe, resize: Resize): ResizeForecast {

@@ -100,6 +100,13 @@ describe('a forecast', () => {
   });
 });
 
+it('has no forecast for the removal of a node that does not exist', async () => {
+  const { runs } = await cluster(3);
+  await expect(
+    runs.preview('a', (planner, deps) => forecastRemoval(deps, planner, 'a', { node: 'node-9', force: false })),
+  ).rejects.toMatchObject({ code: 'input/unknown', field: 'node' });
+});
+
 describe('member add', () => {
   it('is refused without a quorum', async () => {
     const { runs } = await cluster(3, 2, 3);
