@@ -4,7 +4,7 @@ import { RowLagMeter } from './row-lag.ts';
 import { diagnoseSyncImpairment, diagnoseSyncOutage } from './impairment.ts';
 
 const [active, backup] = activeBackup(['active', 'backup']).replicas;
-const healthy = { databaseName: 'OVN NB', laggingRows: 0, failedWrite: null, isDiskFull: false };
+const healthy = { databaseName: 'OVN NB', laggingRows: 0, surplusRows: 0, failedWrite: null, isDiskFull: false };
 
 it('copies that keep up and can write are not impaired', () => {
   for (const replica of [active, backup]) expect(replica && diagnoseSyncImpairment(replica, healthy)).toBeNull();
@@ -37,10 +37,20 @@ it('counts a row as lagging after it has been missing for 3 s', () => {
   const behind = new RowLagMeter();
   const at = (now: number, copy: readonly string[]) =>
     behind.measure(new Map([['1', row('a')]]), new Map(copy.map((uuid) => [uuid, row('a')])), [], now);
-  expect(at(0, [])).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: true });
-  expect(at(300, [])).toEqual({ rowsBehind: 1, overdueRows: 0, hasRecentDifferences: true });
-  expect(at(3000, [])).toEqual({ rowsBehind: 1, overdueRows: 1, hasRecentDifferences: false });
-  expect(at(3100, ['1'])).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: false });
+  expect(at(0, [])).toEqual({ rowsBehind: 0, overdueRows: 0, surplusRows: 0, hasRecentDifferences: true });
+  expect(at(300, [])).toEqual({ rowsBehind: 1, overdueRows: 0, surplusRows: 0, hasRecentDifferences: true });
+  expect(at(3000, [])).toEqual({ rowsBehind: 1, overdueRows: 1, surplusRows: 0, hasRecentDifferences: false });
+  expect(at(3100, ['1'])).toEqual({ rowsBehind: 0, overdueRows: 0, surplusRows: 0, hasRecentDifferences: false });
+});
+
+it('does not call a backup behind that has a row of its own', () => {
+  const rows = new Map([['1', { table: 'Logical_Switch', name: 'a', hash: 'a' }]]);
+  const meter = new RowLagMeter();
+  expect(meter.measure(new Map(), rows, [], 0).surplusRows).toBe(0);
+  const { overdueRows: laggingRows, surplusRows } = meter.measure(new Map(), rows, [], 3000);
+  expect(backup && diagnoseSyncImpairment(backup, { ...healthy, laggingRows, surplusRows })?.message).toBe(
+    'OVN NB on node-2 has 1 row that node-1 lacks, and does not catch up',
+  );
 });
 
 it('reports an outage if the only active server cannot write, or has not responded for 5 s', () => {

@@ -3,6 +3,7 @@ import type { Impairment, Replica } from '../../../../../shared/model/replica.ts
 import type { DatabaseOutage } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
+import { plural } from '../../../../../shared/text/sentences.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { noSpaceReason } from '../ovsdb/server-log.ts';
 
@@ -18,6 +19,8 @@ export interface SyncReplicaMeasurements {
   readonly databaseName: string;
   /** The number of rows that the replica has lacked for longer than replication takes; 0 if it keeps up. */
   readonly laggingRows: number;
+  /** How many of those rows only this replica has: it has accepted writes, or has missed deletions. */
+  readonly surplusRows: number;
   /** The log line that says why the replica's last write failed. Null if no failure is known. */
   readonly failedWrite: Quote | null;
   readonly isDiskFull: boolean;
@@ -63,17 +66,21 @@ function diagnoseFailingWrites(
 /** Diagnoses a backup that lacks rows of the server that it replicates from. */
 function diagnoseLag(
   { node, leads, sync, cut }: Replica,
-  { databaseName, laggingRows }: SyncReplicaMeasurements,
+  { databaseName, laggingRows, surplusRows }: SyncReplicaMeasurements,
 ): Impairment | null {
   const isBackup = leads === false;
   // A backup on a cut node already has a warning about the cut.
   if (!isBackup || laggingRows === 0 || cut === true) return null;
   const upstreamNode = sync?.node ?? null;
   const upstreamSuffix = upstreamNode === null ? '' : ` ${upstreamNode}`;
-  const rows = `${laggingRows} ${laggingRows === 1 ? 'row' : 'rows'}`;
+  const formatRows = (count: number) => `${count} ${plural(count, 'row', 'rows')}`;
+  const difference =
+    surplusRows === 0
+      ? `is ${formatRows(laggingRows)} behind${upstreamSuffix}`
+      : `has ${formatRows(surplusRows)} that ${upstreamNode ?? 'the active server'} lacks,`;
   return {
     cause: 'behind',
-    message: `${databaseName} on ${node} is ${rows} behind${upstreamSuffix} and does not catch up`,
+    message: `${databaseName} on ${node} ${difference} and does not catch up`,
     ...adviseUnknownCause(`Check the network and the load of ${node}.`),
   };
 }

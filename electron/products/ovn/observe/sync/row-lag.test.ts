@@ -16,12 +16,28 @@ describe('Behind', () => {
   test('a row counts after it has been missing, different or surplus for 300 ms', () => {
     const over = new RowLagMeter();
     const copy = rows('1 Logical_Switch a old', '4 Logical_Switch gone x');
-    expect(over.measure(source, copy, [], 0)).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: true });
-    expect(over.measure(source, copy, [], 299)).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: true });
-    expect(over.measure(source, copy, [], 300)).toEqual({ rowsBehind: 4, overdueRows: 0, hasRecentDifferences: true });
+    expect(over.measure(source, copy, [], 0)).toEqual({
+      rowsBehind: 0,
+      overdueRows: 0,
+      surplusRows: 0,
+      hasRecentDifferences: true,
+    });
+    expect(over.measure(source, copy, [], 299)).toEqual({
+      rowsBehind: 0,
+      overdueRows: 0,
+      surplusRows: 0,
+      hasRecentDifferences: true,
+    });
+    expect(over.measure(source, copy, [], 300)).toEqual({
+      rowsBehind: 4,
+      overdueRows: 0,
+      surplusRows: 0,
+      hasRecentDifferences: true,
+    });
     expect(over.measure(source, source, [], 301)).toEqual({
       rowsBehind: 0,
       overdueRows: 0,
+      surplusRows: 0,
       hasRecentDifferences: false,
     });
   });
@@ -39,6 +55,7 @@ describe('Behind', () => {
     expect(over.measure(source, copy, ['OVN_Northbound:Address_Set'], 0)).toEqual({
       rowsBehind: 0,
       overdueRows: 0,
+      surplusRows: 0,
       hasRecentDifferences: false,
     });
     expect(over.measure(source, copy, [], 0).hasRecentDifferences).toBe(true);

@@ -38,6 +38,15 @@ export function diffOvsdbRows(
   };
 }
 
+/** The numbers of rows in which a backup differs from its source. */
+interface RowLag {
+  readonly rowsBehind: number;
+  readonly overdueRows: number;
+  /** Those of the overdue rows that only the backup has. */
+  readonly surplusRows: number;
+  readonly hasRecentDifferences: boolean;
+}
+
 /**
  * Measures the replication lag of one backup in rows. A row counts once it has been missing or different for
  * {@link replicationGraceMs}.
@@ -58,7 +67,7 @@ export class RowLagMeter {
     replicaRows: OvsdbRowDigests,
     excludedTables: readonly string[],
     now: Millis,
-  ): { readonly rowsBehind: number; readonly overdueRows: number; readonly hasRecentDifferences: boolean } {
+  ): RowLag {
     const excludedNames = stripDatabaseNames(excludedTables);
     const differingSince = new Map<string, Millis>();
     const noteDifference = (key: string) => differingSince.set(key, this.#differingSince.get(key) ?? now);
@@ -73,6 +82,9 @@ export class RowLagMeter {
     return {
       rowsBehind: countOlderThan(replicationGraceMs),
       overdueRows,
+      // Only the key of a surplus row is its bare UUID.
+      surplusRows: [...differingSince].filter(([key, at]) => replicaRows.has(key) && now - at >= catchUpTimeoutMs)
+        .length,
       hasRecentDifferences: overdueRows < differingSince.size,
     };
   }

@@ -39,7 +39,7 @@ const compareDelayMs = 150;
 /** The shorter delay before the first comparison, for which a caller may be waiting. */
 const firstCompareDelayMs = 10;
 
-const unknownLag = { rowsBehind: null, overdueRows: 0, hasRecentDifferences: false };
+const unknownLag = { rowsBehind: null, overdueRows: 0, surplusRows: 0, hasRecentDifferences: false };
 
 /** Whether a backup does not replicate. One that is merely behind still does, and the active server need not. */
 const hasBrokenReplication = (view: DatabaseView): boolean =>
@@ -64,7 +64,7 @@ export class SyncWatch {
    */
   readonly #lagByNode = new Map<
     string,
-    { readonly meter: RowLagMeter; rowsBehind: number | null; overdueRows: number }
+    { readonly meter: RowLagMeter; rowsBehind: number | null; overdueRows: number; surplusRows: number }
   >();
   readonly #failedWriteDetectors = new Map<string, FailedWriteDetector>();
   readonly #leaderlessTimer = new LeaderlessTimer();
@@ -249,6 +249,7 @@ export class SyncWatch {
         meter: new RowLagMeter(),
         rowsBehind: null,
         overdueRows: 0,
+        surplusRows: 0,
       };
       this.#lagByNode.set(replica.node, lagState);
       const lag = this.#measureLag(replica, leader, lagState.meter) ?? unknownLag;
@@ -257,6 +258,7 @@ export class SyncWatch {
       needsRecheck ||= lag.hasRecentDifferences;
       lagState.rowsBehind = lag.rowsBehind;
       lagState.overdueRows = lag.overdueRows;
+      lagState.surplusRows = lag.surplusRows;
     }
     if (needsRecheck) this.#scheduleComparison(compareDelayMs);
     if (hasLagChanged) this.#handleChange('facts');
@@ -314,6 +316,7 @@ export class SyncWatch {
       const impaired = diagnoseSyncImpairment(replica, {
         databaseName: short,
         laggingRows: lagState?.overdueRows ?? 0,
+        surplusRows: lagState?.surplusRows ?? 0,
         failedWrite,
         isDiskFull: this.options.isDiskFull(node.name, this.database),
       });
