@@ -16,6 +16,7 @@ export const ovsFormat: LogFormat = {
     '|timeval*|WARN|faults: ',
     '|timeval*|WARN|disk: ',
     '|timeval*|WARN|context switches: ',
+    '|Dropped * log messages in last ',
     // Harmless complaints at each start and each join.
     'failed to initialize representor VIF plug provider',
     "add_server_reply even though we're already part",

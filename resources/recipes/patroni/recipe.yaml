@@ -750,6 +750,7 @@ routine:
   - 'LOG:  restartpoint '
   - 'LOG:  recovery restart point at'
   - 'ERROR:  cannot execute * in a read-only transaction'
+  - 'ERROR:  relation "quorate_canary" does not exist'
   - 'INFO: no action. I am'
   - 'INFO: PAUSE: no action. I am'
   - '"msg":"finished scheduled compaction"'
