@@ -6,7 +6,7 @@ import type { Warning } from '../model/warning.ts';
 import { computeVerdict } from '../verdict/verdict.ts';
 import { attributeFaults, type UserAct } from './acts.ts';
 import { analyseFaults, formatFaultsTitle } from './faults.ts';
-import { advanceStory, type Story } from './story.ts';
+import { advanceStory, isLongEnoughToStore, type Story } from './story.ts';
 
 const healthy = { ...buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []), createdAt: 0 };
 const degraded = { ...healthy, databases: [cluster(['up', 'up', 'silent'])] };
@@ -47,6 +47,11 @@ it('keeps a fault through its repair until the lab has stayed healthy, and repla
     ...Array<string>(2).fill('recovered: node-3 was killed'),
     'fault: node-1 was killed',
   ]);
+});
+
+it('does not promise that Results has a fault of one second', () => {
+  const story = { startedAt: 0, faults: [], phase: 'recovered', healthyAt: 5000, client: null } as const;
+  expect([1000, 2000].map((repairedAt) => isLongEnoughToStore({ ...story, repairedAt }))).toEqual([false, true]);
 });
 
 it('adds what else breaks during the recovery', () => {

@@ -70,6 +70,10 @@ const getOnset = ({ startedAt, faults }: Story): Millis => Math.min(startedAt, .
 export const getEnd = ({ phase, healthyAt }: Story): Millis =>
   phase === 'recovered' && healthyAt !== null ? healthyAt + incidentGapMs : Infinity;
 
+/** Whether the faults of a story have lasted long enough for Results to have their incident. */
+export const isLongEnoughToStore = ({ startedAt, repairedAt }: Story): boolean =>
+  (repairedAt ?? Infinity) - startedAt >= incidentGapMs;
+
 function continueStory(story: Story, observation: StoryObservation): Story {
   const { view, now } = observation;
   const isHealthy = observation.verdict.healthy;

@@ -1,4 +1,5 @@
 import type { DatabaseView } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
 import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 
@@ -49,7 +50,10 @@ export function summariseWarning(
   { node, code, database: databaseId }: Warning,
   databases: readonly DatabaseView[],
 ): string | null {
-  const subject = node ?? databases.find(({ id }) => id === databaseId)?.short ?? 'The lab';
+  const database = databases.find(({ id }) => id === databaseId);
+  const subject = node ?? database?.short ?? 'The lab';
+  if (code === 'replica/blocked' && node !== undefined && database !== undefined && !hasElections(database))
+    return `${node} cannot take over`;
   const phrase = node === undefined ? databasePhrases[code] : nodePhrases[code];
   if (phrase !== undefined) return `${subject} ${phrase}`;
   return labSummaries[code] ?? null;

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { isLongEnoughToStore } from '../../../shared/incident/story.ts';
   import type { Warning } from '../../../shared/model/warning.ts';
   import { splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
   import Button from '../../parts/button.svelte';
@@ -32,6 +33,7 @@
   const keepWriting = getWriting();
   const { faults } = $derived(incident);
   const isRecovered = $derived(incident.story?.phase === 'recovered');
+  const isStored = $derived(incident.story !== null && isLongEnoughToStore(incident.story));
   /** Without faults, the notice's first sentence is already the card's title. */
   const notice = $derived(
     incident.notice === null || faults.length > 0
@@ -88,7 +90,7 @@
     {#if isRecovered}
       <div class="end">
         <Button onclick={() => incidentState.dismiss()}>{words.dismiss}</Button>
-        <p class="sub t12">{words.staysInResults}</p>
+        {#if isStored}<p class="sub t12">{words.staysInResults}</p>{/if}
       </div>
     {:else if commandsWithButton.length > 0 || incident.ledBy === 'trial'}
       <div class="lower"><ScrollPart label={words.repairSection}><IncidentRepairs {incident} /></ScrollPart></div>

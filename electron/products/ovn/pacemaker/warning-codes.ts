@@ -17,7 +17,7 @@ export const pacemakerWarnings: WarningCodes = {
   'node/fenced': 'A node is off, and Pacemaker has fenced it.',
   'resource/disabled': 'A resource is disabled, so it runs on no node.',
   'resource/failed': 'An operation of a resource has failed.',
-  'resource/moved': 'A constraint from an earlier move or ban is still in effect.',
+  'resource/moved': 'A constraint from a move, ban or restart is still in effect.',
   'resource/role-differs': 'A server has another role than the one that Pacemaker lists.',
   'resource/silent-notify': 'The clone lacks notify=true, so backups do not replicate.',
   'resource/two-promoted': 'A resource is promoted on several nodes.',

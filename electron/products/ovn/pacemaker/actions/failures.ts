@@ -142,6 +142,7 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       title: 'Restart the backup on NODE',
       help: "Runs `pcs resource restart` for one node that is not promoted. Its servers then replace their databases with the active server's.",
       group: 'Failures',
+      whichNode: 'A node that is not promoted.',
       parameters: [forceParameter],
     },
     requiredDatabaseId: 'corosync',

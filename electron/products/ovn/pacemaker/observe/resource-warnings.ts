@@ -193,7 +193,7 @@ function leftoverConstraintWarnings(
     .filter((constraint) => constraint.isLeftByMove)
     .map(({ text, resources: [resource = ''] }) => {
       const { command, remedy } = buildClearRepair(resource);
-      const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;
+      const message = `A constraint from a move, ban or restart is still in effect: ${text}.`;
       return markIfUnneeded(
         withCommand({ code: 'resource/moved', message, subjects: [resource] }, command, remedy),
         resource,

@@ -111,7 +111,7 @@ describe('a database server whose role differs from what Pacemaker says', () => 
         code: 'resource/role-differs',
         message:
           'OVN NB on p2 replicates nothing, and Pacemaker does not notice. Its status is `connecting: tcp:192.0.2.254:6641`.',
-        fix: 'Restart it: `quorate do lab restart-backup p2`',
+        fix: 'Restart the backup: `quorate do lab restart-backup p2`',
         remedies: [{ do: 'action', action: 'restart-backup', node: 'p2' }],
         node: 'p2',
         subjects: ['ovndb_servers'],

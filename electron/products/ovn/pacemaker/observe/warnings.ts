@@ -103,7 +103,7 @@ function listRoleMismatchWarnings(
         // After a restart of the promoted node, Pacemaker could promote a backup that lacks writes.
         ...(role === 'Promoted'
           ? { fix: 'Pacemaker recovers the server at its next check of the resource.' }
-          : advise(lab, 'Restart it', actionRemedy('restart-backup', node))),
+          : advise(lab, 'Restart the backup', actionRemedy('restart-backup', node))),
         node,
         subjects: [databaseResource],
         // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
