@@ -113,6 +113,11 @@ const downInterfaceOnPath: CauseRule = ({ path }, { nodes }) =>
         return used !== undefined && (mayBeBridgePort || lostAddresses.includes(used.address));
       };
 
+function isOutsideQuorum(cluster: DatabaseView, node: string): boolean {
+  const { state, voting } = getQuorum(cluster);
+  return state === 'lost' || !voting.includes(node);
+}
+
 /**
  * A failover manager stops the servers on a node that is outside its quorum. The view lists the manager's own cluster
  * as a database with elections, which has `withoutQuorum` if the manager leaves the servers running.
@@ -125,13 +130,26 @@ const stoppedByManager: CauseRule = (warning, lab) => {
   const clusters = lab.databases.filter((one) => hasElections(one) && one.withoutQuorum === undefined);
   return (cause) =>
     clusters.some((cluster) => {
-      const { state, voting } = getQuorum(cluster);
       if (cause.code === 'database/no-quorum') return cause.database === cluster.id;
       if (warning.node === undefined) return false;
       if (cause.code === 'replica/offline') return cause.node === warning.node;
-      const isExcluded = state === 'lost' || !voting.includes(warning.node);
+      const isExcluded = isOutsideQuorum(cluster, warning.node);
       return cause.code === 'link/cut' && isExcluded && findReplica(cluster, warning.node)?.cutFrom !== undefined;
     });
+};
+
+/** A failover manager that is cut off from the majority of its own cluster complains about that cluster, by name. */
+const cutOffManager: CauseRule = ({ code, node, database, message }, { databases }) => {
+  const isManaged = databases.some(({ id, promotedBy }) => promotedBy !== undefined && id === database);
+  if (code !== 'status/warning' || node === undefined || !isManaged) return null;
+  const isCutOff = databases.some(
+    (cluster) =>
+      hasElections(cluster) &&
+      message.split(/[^\w-]+/).includes(cluster.short) &&
+      findReplica(cluster, node)?.cutFrom !== undefined &&
+      isOutsideQuorum(cluster, node),
+  );
+  return isCutOff ? (cause) => cause.code === 'link/cut' : null;
 };
 
 /** A failover manager that runs no server at all, and says why, has stopped each of them. */
@@ -274,6 +292,7 @@ export const causeRules: readonly CauseRule[] = [
   downInterface,
   downInterfaceOnPath,
   stoppedByManager,
+  cutOffManager,
   disabledByManager,
   nodeResources,
   entryNode,

@@ -50,6 +50,14 @@ test('a server that its manager has stopped in a partition is not started', () =
     null,
     'link/cut',
   ]);
+  const judgeReport = (node: string, message: string) =>
+    judge(buildVerdictInput([managed, { ...votes, short: 'etcd' }]), cut, {
+      ...warning('status/warning', node, { database: 'nb' }),
+      message,
+    }).causes[1];
+  expect(judgeReport('node-1', 'node-1: Patroni does not reach etcd.')).toBe('link/cut');
+  expect(judgeReport('node-2', 'node-2: Patroni does not reach etcd.')).toBeNull();
+  expect(judgeReport('node-1', 'node-1: Patroni is paused.')).toBeNull();
   const stopped = warning('replica/stopped', 'node-1', { database: 'nb', ...offering('start-services', 'node-1') });
   expect(judge(buildVerdictInput([managed, votes]), stopped, cut)).toEqual({
     causes: ['link/cut', null],
