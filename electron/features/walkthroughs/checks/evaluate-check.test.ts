@@ -75,6 +75,14 @@ function ask(condition: string, of: LabView = view): string {
   return `${state}: ${message}`;
 }
 
+it('does not count the servers of a quorum before each has had its first chance to respond', () => {
+  const database = cluster(['up', 'up', 'silent']);
+  const replicas = database.replicas.map((one) => (one.answers ? one : { ...one, asking: true }));
+  const opening = { ...view, databases: [{ ...database, replicas }] } as LabView;
+  expect(ask('databases.nb.quorum.answering = 2')).toBe('done: ');
+  expect(ask('databases.nb.quorum.answering = 2', opening)).toBe('unknown: OVN NB has not responded yet.');
+});
+
 it.each([
   ['members.node-2.status = ONLINE', 'node-2 is PENDING.'],
   [

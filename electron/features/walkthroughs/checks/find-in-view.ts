@@ -93,6 +93,9 @@ function followObject(
     return { ...parent, kind: 'silent', asking: item['asking'] === true };
   // If the state of a quorum is unknown, its other fields are stale too.
   if (isQuorum && item['state'] === 'unknown' && name !== 'state') return { ...parent, kind: 'silent', asking: false };
+  // Until its first response, a working server would count as a lost one.
+  const replicas = name === 'quorum' && Array.isArray(item['replicas']) ? item['replicas'].map(asItem) : [];
+  if (replicas.some((replica) => replica['asking'] === true)) return { ...parent, kind: 'silent', asking: true };
   const location = { ...parent, fieldPath: parent.fieldPath === '' ? name : `${parent.fieldPath}.${name}` };
   // Treat a missing list as empty, because the JSON omits some lists while they are empty.
   const getDefault = () => (isListField(location.fieldPath) ? [] : undefined);
