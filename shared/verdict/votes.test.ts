@@ -42,6 +42,18 @@ it.for<Partial<Replica>>([{ observedAt: null }, { mayVote: true }])(
   },
 );
 
+it('does not wait for a voter that has never responded if its fault is known', () => {
+  const impaired = { cause: 'unreachable', message: 'It has another address' } as const;
+  const stateWith = (facts: Partial<Replica>) =>
+    countVotes(
+      withReplicaOverrides(cluster(['up', 'up', 'up']), {
+        'node-1': { impaired: { cause: 'cannot-write', message: 'Its disk is full' } },
+        'node-2': { ...hanging, observedAt: null, ...facts },
+      }),
+    ).state;
+  expect([stateWith({}), stateWith({ impaired })]).toEqual(['unknown', 'lost']);
+});
+
 it('reports no election while a follower names a leader that was not polled yet', () => {
   const naming = (leader: string | null) =>
     countVotes(withReplicaOverrides(electing, { 'node-1': { ...hanging, observedAt: null }, 'node-2': { leader } }))

@@ -154,9 +154,10 @@ function areAllDown(listedVoters: readonly Replica[], numberOfVoters: number, { 
 function isTooEarlyToJudge(listedVoters: readonly Replica[], leader: Replica | null, hasMajority: boolean): boolean {
   const respondingVoters = listedVoters.filter((replica) => replica.answers);
   // A status is unread if the server has never responded, or if the status script of a recipe folder keeps failing.
-  // The latter sets `mayVote`, because the server itself may well be working.
+  // The latter sets `mayVote`, because the server itself may well be working. An impaired one would not count anyway.
   const unreadVoters = listedVoters.filter(
-    ({ kind, observedAt, mayVote }) => kind === 'unknown' && (observedAt === null || mayVote),
+    ({ kind, observedAt, mayVote, impaired }) =>
+      kind === 'unknown' && impaired === undefined && (observedAt === null || mayVote),
   );
   if (unreadVoters.length === 0 || (hasMajority && leader !== null)) return false;
   // A server that does not report whether it reaches a majority is assumed to, if it names a leader.
