@@ -81,7 +81,19 @@ export const listLongSuites = () =>
     .flatMap((part) =>
       buildPartSuites(part, filesMatching(part, root)).map((suite) => ({ ...suite, shortenedTo: part.shortenedTo })),
     )
-    .map((suite) => ({ ...suite, queue: suite.files.some(isPlaywrightFile) ? 'browser' : 'labs' }));
+    .map((suite) => ({ ...suite, queue: chooseQueue(suite.files) }));
+
+/** @param {string[]} files those of one suite */
+function chooseQueue(files) {
+  if (files.some(isLoneFile)) return undefined;
+  return files.some(isPlaywrightFile) ? 'browser' : 'labs';
+}
+
+/**
+ * Whether a file needs both processors. Beside another lab, the Docker of an emulated machine misses its timeouts.
+ * @param {string} file
+ */
+const isLoneFile = (file) => file === 'test/engine/platform-debian-vm.test.ts';
 
 /** Whether Playwright runs this file. Vitest runs the others. @param {string} file */
 const isPlaywrightFile = (file) => file.endsWith('.spec.ts');
@@ -106,7 +118,7 @@ export function recipeSuites(names) {
  */
 function buildPartSuites(part, files, { backendName = part.name, browserName = part.name, ...vitestOptions } = {}) {
   const playwrightFiles = files.filter(isPlaywrightFile);
-  const vitestFiles = files.filter((file) => !playwrightFiles.includes(file));
+  const vitestFiles = files.filter((file) => !playwrightFiles.includes(file) && !isLoneFile(file));
   const commonFields = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
   const vitestSuite = {
     ...commonFields,
@@ -123,7 +135,8 @@ function buildPartSuites(part, files, { backendName = part.name, browserName = p
     // test/playwright.config.ts names the project after the window in which the specs run.
     run: createPlaywrightRun([process.env['TEST_WINDOW'] || 'browser']),
   };
-  return [...(vitestFiles.length > 0 ? [vitestSuite] : []), ...(playwrightFiles.length > 0 ? [playwrightSuite] : [])];
+  const loneSuites = files.filter(isLoneFile).map((file) => ({ ...vitestSuite, files: [file] }));
+  return [vitestSuite, ...loneSuites, playwrightSuite].filter((suite) => suite.files.length > 0);
 }
 
 /**
