@@ -43,7 +43,7 @@ export async function runResumable(commandName, suites, args, newSeed) {
   const isShortened = newSeed !== undefined && args.length === 0;
   if (isShortened) process.env['TEST_SHORTENED'] = 'yes';
   // A file that has passed with some of its tests has not passed with all.
-  const partlyRunFiles = suites.flatMap(({ shortenedTo, files }) => (shortenedTo === 'some tests' ? files : []));
+  const partlyRunFiles = suites.flatMap(({ shortenedTo, files }) => (shortenedTo === undefined ? [] : files));
   const hashesByPath = Object.fromEntries(
     Object.entries(hashes).map(([file, hash]) => [
       join(root, file),

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
 import { createFolder } from '../fakes/layers.ts';
+import { isShortenedRun, sampleSeed, shuffleBySeed } from '../runner/sample.ts';
 import { expectWrites } from './expect-safe.ts';
 import { createLayer, listFolders } from './layered-lab.ts';
 import { deployOperatedLab, quorateOk } from './operated-lab.ts';
@@ -10,7 +11,9 @@ import { buildCli, quorateJson } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
-test.for([...recipes.keys(), 'etcd', 'patroni', 'valkey', 'etcd --set version=previous'])(
+const labs = [...recipes.keys(), 'etcd', 'patroni', 'valkey', 'etcd --set version=previous'];
+
+test.for(isShortenedRun ? shuffleBySeed(labs, sampleSeed ?? '').slice(0, 3) : labs)(
   '%s is rolled onto a layer while clients write, and grows after its files are gone',
   { timeout: 900_000, tags: ['independent'] },
   async (words) => {

@@ -8,6 +8,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const slowestFiles = `
   cases-ovn-pacemaker cases-patroni cases-valkey cases-ovn-raft cases-postgres cases-lxd cases-microovn
   cases-ovn-active-backup cases-etcd cases-incus cases-openattic walkthroughs kill-ovn-raft hunt
+  guard-pacemaker cases-incus-ovn guard-membership layers-rollout layers layers-builds layers-postgres guard-valkey
   rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
   recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-actions script labs-apart other-engines troubles
   recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-actions recipe-microovn-life cli-input install

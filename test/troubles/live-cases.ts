@@ -120,7 +120,7 @@ const findRecordedSibling = (name: string, trouble: string) =>
 const parseTroubleName = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
 
 /** A shortened run has one trouble in this many. */
-const shortenedTroubleStride = 3;
+const shortenedTroubleStride = 4;
 
 function shouldRunCase(name: string, id: string): boolean {
   const trouble = parseTroubleName(id);
