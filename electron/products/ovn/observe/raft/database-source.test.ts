@@ -92,6 +92,17 @@ test('reports a role together with the status that belongs to it', () => {
   expect(changes.at(-1)).toBe('row');
 });
 
+test('a server whose first row waits for its status is still being asked', async () => {
+  source.close();
+  server = new Server();
+  source = new DatabaseSource({ sockets: server.sockets, node: 'node-1', database, now: Date.now, onChange: vi.fn() });
+  await server.answer('set_db_change_aware', {});
+  await server.answer('monitor_cond', row(true));
+  expect([source.answers, source.asking]).toEqual([false, true]);
+  await server.answer('cluster/status', status(true, 3));
+  expect([source.answers, source.asking]).toEqual([true, false]);
+});
+
 test('a restarted server does not count as responding before it has sent its role; until then the old role is the last known one', async () => {
   const lastAnswerAt = source.lastAnswerAt;
   await vi.advanceTimersByTimeAsync(100);

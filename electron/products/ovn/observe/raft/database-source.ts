@@ -97,7 +97,8 @@ export class DatabaseSource {
 
   /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
-    return this.#server.asking;
+    const holdsFirstRowBack = this.#pendingRow !== null && this.#row === null && !this.#isRowCurrent;
+    return this.#server.asking || (this.#server.responds && holdsFirstRowBack);
   }
 
   /** Whether no server listens on this node, and its files, which show the reason, have been read. */
