@@ -57,6 +57,22 @@ it('does not let the old voters be replaced as if they had been removed', () => 
   expect(listRepairs(check({ warnings }), [])).toEqual([]);
 });
 
+it('keeps the diagnosis of a wiped server, whose configuration alone names a cluster that it cannot form', () => {
+  const running = stored('a', 1, 2, 3);
+  const wiped = database([
+    replica(1, { kind: 'leader', leads: true, stored: running }),
+    replica(2, { kind: 'stopped', answers: false, stored: { ...stored('configured', 1, 2, 3), clusterId: null } }),
+    replica(3, { stored: running }),
+  ]);
+  const removal = { do: 'remove-member', node: 'node-2', force: true } as const;
+  const crash: Warning = { ...stoppedWarning('node-2'), code: 'replica/crashing' };
+  const listCodes = (view: LabView) => view.warnings.map(({ code }) => code);
+
+  const diagnosed = check({ databases: [wiped], warnings: [{ ...crash, ...advise('lab', 'Remove it', removal) }] });
+  expect([listCodes(diagnosed), listRepairs(diagnosed, [])]).toEqual([['replica/crashing'], [removal]]);
+  expect(listCodes(check({ databases: [wiped], warnings: [crash] }))).toContain('replica/stale-membership');
+});
+
 it('waits before it believes the member list of a server that has just started', () => {
   const nodes = threeNodeLab([recovered]).nodes.map((node) => ({ ...node, since: 100_000 }));
   const isWarned = (at: number) => check({ nodes, at }, false).warnings.some(({ code }) => code.includes('stale'));

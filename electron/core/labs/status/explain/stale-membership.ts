@@ -79,7 +79,12 @@ export function withStaleMembershipWarnings(
   return { ...view, warnings: [...added, ...warnings] };
 }
 
-const knowsMore = (warning: Warning): boolean => isUnusableReplica(warning) || warning.code === 'node/removed';
+const knowsMore = (warning: Warning): boolean =>
+  isUnusableReplica(warning) || warning.code === 'node/removed' || isKnownNotToStart(warning);
+
+/** Whether the cause of a server's failure is known, and only allows its node's removal, as after a wipe. */
+const isKnownNotToStart = (warning: Warning): boolean =>
+  isServerDownWarning(warning) && warning.remedies?.length === 1 && warning.remedies.every(isNodeRemoval);
 
 const isAbout = ({ database }: Warning, databaseId: string | undefined): boolean =>
   database === undefined || databaseId === undefined || database === databaseId;
