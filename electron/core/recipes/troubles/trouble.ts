@@ -180,6 +180,8 @@ export interface Trouble {
   readonly stableMs?: number;
   /** The factor by which the trouble slows writes down. The client's scripts get it as `$slowdown`. */
   readonly slowdown?: number;
+  /** The seconds within which writes must work again after a kill, if the trouble needs more than the recipe's. */
+  readonly failover?: number;
   /**
    * A script that has to succeed before each of the client's writes. The headline covers all databases of a lab, so a
    * trouble that stops only another database than the client's needs a request to that one.

@@ -99,7 +99,7 @@ export function marginTrouble({ margin, warning, allowedWarnings = [], ...stagin
 }
 
 /** `slowdown` is the factor by which the trouble slows writes down, and scales the test client's timeouts. */
-interface ExactTrouble extends Staging, MarginExpectation, Pick<Trouble, 'slowdown'> {
+interface ExactTrouble extends Staging, MarginExpectation, Pick<Trouble, 'slowdown' | 'failover'> {
   readonly headline: string;
   /** The complete list of expected warnings. The default is `link/cut`. */
   readonly warnings?: readonly WarningCode[];

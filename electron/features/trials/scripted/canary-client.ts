@@ -57,6 +57,8 @@ export class CanaryClient {
   lastFailureOutput: readonly string[] = [];
   /** The factor by which the staged trouble slows writes down. */
   slowdownFactor = 1;
+  /** The staged trouble's own failover time, in seconds. */
+  troubleFailover: number | null = null;
   /** The script `Trouble.beforeEachWrite` of the staged trouble. */
   beforeEachWrite: string | null = null;
   #lastWriteNumber = 0;
@@ -74,7 +76,7 @@ export class CanaryClient {
 
   /** The time within which writes must work again after a fault. */
   get failoverTimeoutMs(): number {
-    const { failover: failoverSeconds } = this.scripts;
+    const failoverSeconds = this.troubleFailover ?? this.scripts.failover;
     const extraMsForSlowWrites = (this.slowdownFactor - 1) * fewWritesMs;
     return (failoverSeconds * 1000 + extraMsForSlowWrites) * this.lab.timeoutFactor;
   }

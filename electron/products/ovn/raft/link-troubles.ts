@@ -47,6 +47,9 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     title: 'Only one follower reaches both other servers',
     stage: [...colocateLeaders, cutLinks('leader', 'other')],
     headline: 'Can lose only',
+    // With one follower's log behind, the election can take several terms. By then northd waits 8 s between its
+    // attempts to connect, and 8 s for the dead server, so one round of the three servers adds up to 32 s.
+    failover: 60,
     sequel: [{ kill: 'leader', survives: true }],
   }),
   exactTrouble({

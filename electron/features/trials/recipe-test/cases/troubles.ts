@@ -148,6 +148,7 @@ async function stageTrouble(
     return null;
   }
   client.slowdownFactor = trouble.slowdown ?? 1;
+  client.troubleFailover = trouble.failover ?? null;
   client.beforeEachWrite = trouble.beforeEachWrite ?? null;
   const troubleInLab: TroubleInLab = { trouble, roleAssignment, client };
   const { checks, acknowledged } = await judgeTroubleState(context, troubleInLab);
