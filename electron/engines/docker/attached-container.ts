@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { LabError } from '../../../shared/errors.ts';
 import { AttachedStream } from '../commands/attached-stream.ts';
 import type { AttachedProcess } from '../node-access.ts';
 import type { DockerApi } from './api.ts';
 import { closeStreamOnExit } from './named-pipe.ts';
+import { removeUntilGone } from './remove-container.ts';
 
 /** A running helper container with its streams. */
 export interface AttachedContainer {
@@ -82,12 +82,7 @@ const readExitCode = (response: IncomingMessage): Promise<number | null> =>
  */
 export async function removeHelperContainer(api: DockerApi, idOrName: string): Promise<void> {
   const options = { purpose: 'remove a helper container', acceptedStatuses: [404], timeout: 60_000 };
-  try {
-    await api.withClient(options, (docker) => docker.getContainer(idOrName).remove({ force: true, v: true }));
-  } catch (error) {
-    const isAlreadyEnding =
-      error instanceof LabError && (error.code === 'engine/conflict' || error.code === 'node/not-running');
-    if (!isAlreadyEnding) throw error;
-    await api.withClient(options, (docker) => docker.getContainer(idOrName).wait({ condition: 'removed' }));
-  }
+  await removeUntilGone(api, idOrName, () =>
+    api.withClient(options, (docker) => docker.getContainer(idOrName).remove({ force: true, v: true })),
+  );
 }

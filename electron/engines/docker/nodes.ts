@@ -9,6 +9,7 @@ import {
   buildNetworkSysctls,
 } from './needs.ts';
 import { connectContainer, retryWhileAmbiguous } from './networks.ts';
+import { removeUntilGone } from './remove-container.ts';
 import { createSharedVolume, releaseSharedVolume } from './shared-volume.ts';
 import { restoreNodeVolumes, removeUnusedDisk } from './snapshots.ts';
 import { createNodeVolumes, removeVolume, listNodeVolumes } from './volumes.ts';
@@ -212,23 +213,18 @@ async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<
 }
 
 async function removeContainer(api: DockerApi, id: string, isRetry = false): Promise<void> {
+  const remove = () =>
+    api.withClient({ purpose: 'remove the node', acceptedStatuses: [404], timeout: 60_000 }, (docker) =>
+      // `v` also removes the container's anonymous volumes.
+      docker.getContainer(id).remove({ force: true, v: true }),
+    );
   try {
-    await unpauseAndRetryIfPaused(api, id, () =>
-      api.withClient({ purpose: 'remove the node', acceptedStatuses: [404], timeout: 60_000 }, (docker) =>
-        // `v` also removes the container's anonymous volumes.
-        docker.getContainer(id).remove({ force: true, v: true }),
-      ),
-    );
+    await removeUntilGone(api, id, () => unpauseAndRetryIfPaused(api, id, remove));
   } catch (error) {
-    if (!(error instanceof LabError)) throw error;
     // Docker leaves a dead container if another client, such as an open app, has mounted it to read a file meanwhile.
-    if (!isRetry && error.detail?.includes('failed to remove root filesystem')) return removeContainer(api, id, true);
-    if (error.code !== 'engine/conflict') throw error;
-    // Another process is removing it: wait until that is done.
-    await api.withClient(
-      { purpose: 'wait for the removal of the node', acceptedStatuses: [404], timeout: 60_000 },
-      (docker) => docker.getContainer(id).wait({ condition: 'removed' }),
-    );
+    const isDead = error instanceof LabError && error.detail?.includes('failed to remove root filesystem') === true;
+    if (isRetry || !isDead) throw error;
+    await removeContainer(api, id, true);
   }
 }
 
