@@ -34,7 +34,9 @@ test('deploy, lab', async ({ page }) => {
   app.made(name);
   // A join can take less than a second, so this looks in every frame.
   await page.waitForFunction(
-    () => document.querySelector('[aria-current="step"]')?.textContent.includes('cluster join'),
+    () =>
+      document.querySelector('[aria-current="step"]')?.textContent.includes('cluster join') === true &&
+      document.querySelector('[data-region="strip"]')?.textContent.includes('unknown') === false,
     null,
     { timeout: 120_000 },
   );
@@ -53,6 +55,7 @@ test('deploy, lab', async ({ page }) => {
   await expect(lab.verdict).toHaveText('Cannot lose another node', { timeout: 90_000 });
   await expect(lab.incident).toContainText('No acknowledged write is lost', { timeout: 60_000 });
   await expect(lab.strip).toContainText('Last outage', { timeout: 60_000 });
+  await expect(page.getByText('ms per write')).toBeVisible();
   await save('lab', await capture(page));
   await sweep(name);
 });
