@@ -202,7 +202,7 @@ export class LabViewBuilder {
       recovery,
       findEndingNodesExcuse(view, this.dependencies.exitTracker),
       this.#linkChange.findExcuse(view),
-      this.#interruptions.findExcuse(view, listing, settled),
+      this.#interruptions.findExcuse(view, listing, settled, isCertain),
     ].filter((excuse) => excuse !== null);
   }
 }

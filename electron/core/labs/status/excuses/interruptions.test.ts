@@ -106,6 +106,17 @@ describe('after sleep', () => {
     expect(await isReplacedBySleep()).toBe(false);
   });
 
+  it('excuses a warning that the new observer was still timing when the lab looked recovered', async () => {
+    sleep(180_000);
+    lab.script.awaitsWarnings = true;
+    silence(0);
+    await seconds(7);
+    lab.script.awaitsWarnings = false;
+    lab.script.update({ warnings: [{ code: 'daemon/stopped', message: 'A daemon is not connected.' }] });
+    await seconds(1);
+    expect([codes(), headline()[2]]).toEqual([['computer/waking'], 'none']);
+  });
+
   it('shows an outage that lasts', async () => {
     sleep(180_000);
     silence(2);

@@ -68,8 +68,11 @@ export class Interruptions {
     this.#stopTimers = Object.values(afterWakingMs).map((ms) => nodeTimers.after(ms + 1, this.onChange));
   }
 
-  /** @param isSettled whether every source has responded or timed out */
-  findExcuse(view: LabView, listing: FoundResources, isSettled: boolean): Excuse | null {
+  /**
+   * @param isSettled whether every source has responded or timed out
+   * @param isCertain whether, in addition, no problem is still being timed
+   */
+  findExcuse(view: LabView, listing: FoundResources, isSettled: boolean, isCertain: boolean): Excuse | null {
     this.#isTransient = this.#isCausePending = false;
     // A run explains what happens meanwhile, and its waits need to see everything.
     if (view.runId !== null) return null;
@@ -79,7 +82,7 @@ export class Interruptions {
     const waking = this.#waking;
     const sleepText = waking === null ? '' : describeSuspension(waking.sleep);
     const startWarning = this.start.findWarning(view, isSettled);
-    const isWaking = startWarning === null && waking !== null && this.#isRecovering(waking, view, isSettled);
+    const isWaking = startWarning === null && waking !== null && this.#isRecovering(waking, view, isSettled, isCertain);
     const notice: Warning | null = isWaking
       ? {
           code: 'computer/waking',
@@ -106,13 +109,13 @@ export class Interruptions {
   }
 
   /** Whether the sleep can still explain that a view is worse than the one before it. */
-  #isRecovering(waking: Waking, view: LabView, isSettled: boolean): boolean {
+  #isRecovering(waking: Waking, view: LabView, isSettled: boolean, isCertain: boolean): boolean {
     const { sleep, before } = waking;
     const awakeMs = view.at - sleep.to;
     waking.hasEnded ||= hasNewFault(before, view) || awakeMs >= afterWakingMs.recoveryTimeout;
     if (waking.hasEnded) return false;
     const isRecovered = isSettled && hasRecovered(before, view);
-    waking.hasEnded = isRecovered && awakeMs >= afterWakingMs.unsteady;
+    waking.hasEnded = isRecovered && isCertain && awakeMs >= afterWakingMs.unsteady;
     return !isRecovered;
   }
 }
