@@ -54,7 +54,7 @@ export async function startAttachedContainer(
       kill: () => removeHelperContainer(api, id),
       readExitCode: () => exitCode,
     });
-    await api.withClient({ purpose }, (docker) => docker.getContainer(id).start());
+    await api.withClient({ purpose, timeout: 60_000 }, (docker) => docker.getContainer(id).start());
     // On a Windows named pipe, Node does not notice by itself that the stream has ended.
     if (api.isNamedPipe)
       void closeStreamOnExit(socket, {

@@ -59,7 +59,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
     }),
   );
   try {
-    await api.withClient({ purpose, signal }, (docker) => docker.getContainer(id).start());
+    await api.withClient({ purpose, signal, timeout: 60_000 }, (docker) => docker.getContainer(id).start());
     const { StatusCode: exitCode } = await api.withClient({ purpose, timeout: copyTimeoutMs, signal }, (docker) =>
       docker.getContainer(id).wait(),
     );

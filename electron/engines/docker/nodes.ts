@@ -116,7 +116,9 @@ export async function createNode(
 /** Starts a node's container. Succeeds if it is already running, which the engine reports with the status 304. */
 export async function startDockerNode(api: DockerApi, id: string): Promise<void> {
   await retryWhileAmbiguous(() =>
-    api.withClient({ purpose: 'start the node', acceptedStatuses: [304] }, (docker) => docker.getContainer(id).start()),
+    api.withClient({ purpose: 'start the node', acceptedStatuses: [304], timeout: 60_000 }, (docker) =>
+      docker.getContainer(id).start(),
+    ),
   );
 }
 

@@ -132,7 +132,7 @@ export const sidecarGraceSeconds = 2;
 /** Stops a sidecar gracefully, then removes it with {@link removeHelperContainer}. */
 export async function stopSidecar(api: DockerApi, id: string): Promise<void> {
   try {
-    await api.withClient({ purpose: 'stop a sidecar', acceptedStatuses: [304, 404] }, (docker) =>
+    await api.withClient({ purpose: 'stop a sidecar', acceptedStatuses: [304, 404], timeout: 60_000 }, (docker) =>
       docker.getContainer(id).stop({ t: sidecarGraceSeconds }),
     );
   } catch (error) {
