@@ -12,9 +12,9 @@ cd /engine/run
 
 # `snapshot` sends all writes to a file that is deleted as soon as it is open.
 # The processor and the kernel's options are those that electron/engines/vm/accelerator.ts has found fastest under emulation.
-# There is only one processor: on a busy host, a second one spends its time waiting for locks that the first holds.
+# One processor is too slow for Quorate's timeouts. Two need an idle host, or each waits for locks that the other holds.
 exec qemu-system-x86_64 -nodefaults -no-user-config -display none -no-reboot -serial stdio \
-  -machine q35 -accel tcg,tb-size=1024 -cpu Westmere -m 2048 -device virtio-rng-pci \
+  -machine q35 -accel tcg,tb-size=1024 -cpu Westmere -smp 2 -m 2048 -device virtio-rng-pci \
   -kernel vmlinuz -initrd initrd.img \
   -append 'root=/dev/vda rw console=ttyS0 quiet systemd.show_status=1 panic=-1 mitigations=off tsc=reliable no_timer_check norandmaps cryptomgr.notests init_on_alloc=0' \
   -drive if=virtio,format=raw,file=disk.img,snapshot=on \
