@@ -218,8 +218,9 @@ test('a log file that is too long is truncated while its service keeps writing t
   expect(await sizeOf('chassis.log')).toBeLessThan(2_000_000);
 });
 
-test('a member can remove itself, and is then ready for another bootstrap or join', async () => {
-  expect(await resultOf(2, 'cluster', 'remove', 'node-2')).toEqual([0, '', '']);
+test('a member can remove itself, has a backup at once, and is then ready for another bootstrap or join', async () => {
+  const script = 'microovn cluster remove node-2 2>&1 && echo /var/snap/microovn/common/backup_*/data/pki';
+  expect(await nodes.ok(2, 'sh', '-c', script)).toMatch(/^\S+backup_\d+\/data\/pki$/);
   await nodes.ok(2, 'microovn', 'waitready', '-t', '20');
   await nodes.settles(() => nodes.members(2), 'Error: Database is not yet initialized\n');
   await nodes.lists(1, 'node-1 voter ONLINE');

@@ -139,12 +139,12 @@ const central = (...ks: readonly number[]) => ks.map((k) => `ssl:10.234.1.1${k}:
 
 test('if a voter is removed, the stand-by replaces it, and the removed node keeps a backup and can join again', async () => {
   expect(await nodes.ok(3, 'microovn', 'cluster', 'remove', 'node-2')).toBe('');
+  expect(await nodes.ok(2, 'sh', '-c', 'ls -d /var/snap/microovn/common/backup_*')).toMatch(/backup_\d+$/);
   await nodes.lists(1, 'node-1 voter ONLINE, node-3 voter ONLINE, node-4 voter ONLINE');
   await nodes.settles(() => nodes.servers(4, 'cluster'), '11 13 14');
   for (const database of ['nb', 'sb'] as const) expect(await nodes.servers(1, database)).toBe('11 13');
   await nodes.settles(() => nodes.chassis(1), 'node-1 node-3 node-4');
   await nodes.ok(2, 'microovn', 'waitready', '-t', '20');
-  expect(await nodes.ok(2, 'sh', '-c', 'ls -d /var/snap/microovn/common/backup_*')).toMatch(/backup_\d+$/);
   expect(await nodes.fails(1, 'microovn', 'cluster', 'remove', 'node-2')).toBe(
     'Error: No remote exists with the given name "node-2"',
   );

@@ -113,7 +113,7 @@ export class Daemon {
       if (request.action === 'join') logSecurityEvent('authz_admin', { action: 'cluster_join' });
       renewCertificatesDaily(member);
     } catch (error) {
-      if (error instanceof FormationError) await resetNode(this.paths, /* keepsBackup */ false);
+      if (error instanceof FormationError) await resetNode(this.paths);
       throw error instanceof FormationError ? new DaemonApiError(500, error.message) : error;
     } finally {
       this.#isBusy = false;
@@ -127,7 +127,7 @@ export class Daemon {
     // Wait one turn of the event loop, so that the response is sent first.
     setImmediate(() => {
       this.#member?.close();
-      resetNode(this.paths, /* keepsBackup */ true)
+      resetNode(this.paths)
         .then(() => process.exit(0))
         .catch((error: unknown) => {
           writeDaemonLog(`reset: ${describeThrownValue(error)}`);

@@ -257,7 +257,7 @@ export async function rollBackUnfinishedFormation(paths: MicroOvnPaths, settings
     await member.leave();
     member.close();
   } else if (marker['action'] === 'join') await withdrawJoin(paths, marker);
-  await resetNode(paths, /* keepsBackup */ false);
+  await resetNode(paths);
 }
 
 /** Tells an existing member to remove this node, after a join that was interrupted before its identity was saved. */

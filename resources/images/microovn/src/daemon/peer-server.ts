@@ -8,7 +8,7 @@ import { readExpectedSchemaVersion } from './ovn-services.ts';
 import type { JoinRequest, PeerReissueResponse } from './peer-api.ts';
 import { listRequiredCertificates } from './pki.ts';
 import { DaemonApiError } from './refusal.ts';
-import { transferVote } from './removal.ts';
+import { leaveWithBackup, transferVote } from './removal.ts';
 import type { RestHandler, RestInput } from './rest.ts';
 import { configKey } from './cluster-contents.ts';
 import { computeFingerprint } from './x509.ts';
@@ -44,7 +44,7 @@ export function buildPeerRoutes(localMember: LocalMember): Readonly<Record<strin
     // Another member is removing this one, so this one hands over its vote and leaves.
     'POST /core/internal/hooks/pre-remove': membersOnly(async (input) => {
       await transferVote(localMember);
-      await localMember.leave();
+      await leaveWithBackup(localMember);
       input.afterResponse(localMember.settings.onRemoved);
     }),
     'PUT /1.0/service/:name': membersOnly((input) => localMember.enableService(getServiceParam(input))),

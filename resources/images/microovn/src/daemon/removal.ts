@@ -3,6 +3,7 @@ import { deleteMember, updateMember } from './operations.ts';
 import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
 import type { ClusterContents } from './cluster-contents.ts';
 import { writeDaemonLog } from './log.ts';
+import { backUpNode } from './reset.ts';
 
 const LEAVE_TIMEOUT_MS = 60_000;
 const VOTE_TRANSFER_TIMEOUT_MS = 20_000;
@@ -63,6 +64,12 @@ function isVoteTransferred({ members }: ClusterContents, name: string, previousH
   return hasLeaderReassigned && hasRemainingVoter && areVotesAsAssigned;
 }
 
+/** The backup exists by the time that `cluster remove` returns, whereas the node is only reset after its response. */
+export async function leaveWithBackup(localMember: LocalMember): Promise<void> {
+  await localMember.leave();
+  await backUpNode(localMember.paths);
+}
+
 /**
  * Removes the member with this name from the MicroOVN cluster. There are three cases:
  * - This node was already removed by force while it was unreachable. It may only name itself, and is then cleaned up.
@@ -76,7 +83,7 @@ export async function removeMember(localMember: LocalMember, name: string, force
   const contents = await localMember.database.waitForContents();
   if (localMember.wasRemovedByForce) {
     if (name !== localMember.identity.name) throw createForciblyRemovedError(localMember.identity.name);
-    await localMember.leave();
+    await leaveWithBackup(localMember);
     return true;
   }
   const target = contents.members.find((other) => other.name === name);
@@ -89,7 +96,7 @@ export async function removeMember(localMember: LocalMember, name: string, force
       if (!force) throw error;
       writeDaemonLog(`remove: ${name} by force: ${describeThrownValue(error)}`);
     });
-    await localMember.leave();
+    await leaveWithBackup(localMember);
     return true;
   }
   try {
