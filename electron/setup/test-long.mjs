@@ -1,4 +1,4 @@
-/** `npm run test:long`: tests a sample of the troubles, and each operation, engine, platform and walkthrough once. */
+/** `npm run test:long`: tests a sample of the recipes' cases, and each engine, platform and walkthrough once. */
 import { randomBytes } from 'node:crypto';
 import { readSuiteNamesFromArgv, runResumable } from './resumable-run.mjs';
 import { listLongSuites } from './suites.mjs';

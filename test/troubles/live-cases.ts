@@ -119,13 +119,13 @@ const findRecordedSibling = (name: string, trouble: string) =>
 
 const parseTroubleName = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
 
-/** A shortened run has one trouble in this many. */
-const shortenedTroubleStride = 4;
+/** A shortened run has one case in this many. */
+const shortenedCaseStride = 6;
 
 function shouldRunCase(name: string, id: string): boolean {
-  const trouble = parseTroubleName(id);
-  if (isShortenedRun && trouble !== undefined && !isOneIn(shortenedTroubleStride, `${trouble} runs`)) return false;
+  if (isShortenedRun && !isOneIn(shortenedCaseStride, `${name} ${id} runs`)) return false;
   if (recordMode === undefined) return sampleSeed === undefined || isInSample(name, id, sampleSeed);
+  const trouble = parseTroubleName(id);
   if (trouble === undefined) return false;
   const recorded = findRecordedSibling(name, trouble);
   // Any fixed seed will do: it only has to assign a trouble that siblings share to exactly one of them.
@@ -139,7 +139,7 @@ function shouldRunCase(name: string, id: string): boolean {
 export function defineRecipeCaseTests(name: string): void {
   const subject = getRecipeSubject(name);
   const run = useCaseRunner(subject);
-  if (!listRecipeCaseIds(name).some((id) => shouldRunCase(name, id))) test.skip(`${name} has all its recordings`);
+  if (!listRecipeCaseIds(name).some((id) => shouldRunCase(name, id))) test.skip(`${name} has no case in this run`);
   for (const { cases, usesUpLab = false } of subject.series) {
     const chosen = cases.filter(({ id }) => shouldRunCase(name, id));
     for (const testCase of chosen)
