@@ -51,11 +51,6 @@ boot() {
     [ ! -f "$group/tasks" ] || for file in cpuset.cpus cpuset.mems; do
       [ ! -f "$group/$file" ] || cat "$group/../$file" >"$group/$file"
     done
-    # An emulated processor that has to share its core misses Quorate's timeouts. It cannot use more than that one core.
-    if [ "$3" = debian-vm ]; then
-      [ ! -f "$group/cpu.shares" ] || echo 20480 >"$group/cpu.shares"
-      [ ! -f "$group/cpu.weight" ] || echo 2000 >"$group/cpu.weight"
-    fi
   done <"$slot/cgroups"
   # The first process of a PID namespace takes all others with it.
   setpriv --pdeathsig KILL sh -ec '

@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
+import { Labs } from '../../electron/core/labs/labs.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeView } from '../../shared/model/node.ts';
 import { expectNodeLogs, expectQuorateSucceeds } from '../endurance/place-suite.ts';
@@ -7,9 +8,8 @@ import { inspectWithCli, quorate } from '../engine/quorate.ts';
 import { findUnmetRecipeHealth } from '../engine/recipe-health.ts';
 import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { pendingTunnelChecks, expectTunnels } from '../engine/tunnels.ts';
-import { until } from '../engine/until.ts';
 import type { OtherEngine } from './other-engine.ts';
-import { expectWrites } from '../engine/expect-safe.ts';
+import { expectWrites, waitForLab } from '../engine/expect-safe.ts';
 import { listAllowArguments } from '../engine/allow-needs.ts';
 
 /** The ways to break a node, each with its repair and with what Quorate must show meanwhile. */
@@ -50,19 +50,21 @@ export function testLabLifecycle(
   trials: readonly LifecycleScenario[],
   defineMore?: (lab: string) => void,
 ): void {
-  const recipe = createRecipeStore().get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
+  const recipes = createRecipeStore();
+  const recipe = recipes.get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
   const lab = nameLab(kind);
   const { write, read } = getRowCommands(kind);
   let isDeployed = false;
 
+  /** One observer lasts for the whole wait: in an emulated machine, connecting takes longer than `inspect` waits. */
   async function waitUntilHealthy(): Promise<LabView> {
-    const found = await other().engine.list(lab);
-    let missing: string | null = null;
-    const poll = async () => {
-      const view = await inspectWithCli(lab);
-      return (missing = findUnmetRecipeHealth(recipe, found, view)) === null ? view : null;
-    };
-    return until(poll, () => missing, 150_000);
+    const { engine } = other();
+    const found = await engine.list(lab);
+    const labs = new Labs({ engine, recipes });
+    let lastView: LabView | undefined;
+    const findUnmet = (view: LabView) => findUnmetRecipeHealth(recipe, found, (lastView = view));
+    await waitForLab(labs, lab, findUnmet, 150_000).finally(() => labs.close());
+    return lastView ?? expect.fail(`${lab} was not observed.`);
   }
 
   async function expectLabWorks(row: string): Promise<void> {
