@@ -5,6 +5,7 @@ import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
 import {
   buildRaftStatus,
   parseTestRecipeFile,
+  startHealthyRaftLab,
   statusLabAddress,
   StatusLab,
   type StatusScriptOutcome,
@@ -103,4 +104,14 @@ it('says that the others still follow a leader whose script fails', async () => 
   expect(warnings.find(({ code }) => code === 'status/failed')?.message).toBe(
     'The state of raft on node-1 is unknown: denied. According to node-2 and node-3, it still leads.',
   );
+});
+
+it('passes on a warning of a status line only once it lasts, since one poll can be unlucky', async () => {
+  const lab = await startHealthyRaftLab();
+  lab.says = (_, n) => ({ ...buildRaftStatus(n, 1), ...(n === 2 && { warning: 'Its manager does not respond' }) });
+  const messagesAfter = async (ms: number) => (await lab.readState(ms)).view.warnings.map(({ message }) => message);
+  lab.asked.length = 0;
+  while (!lab.asked.includes('raft node-2')) await lab.readState(100);
+  expect(await messagesAfter(1000)).toEqual([]);
+  expect(await messagesAfter(1500)).toEqual(['node-2: Its manager does not respond.']);
 });

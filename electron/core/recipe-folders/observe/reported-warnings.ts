@@ -10,13 +10,19 @@ import { warningDelaysMs, type DatabaseWarningFacts } from './server-warnings.ts
 
 // The warnings whose words come from a status line. The same sentence from several nodes becomes one warning.
 
-/** Turns the `outage` and `warning` fields of status lines into warnings. */
-export function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
+/**
+ * Turns the `outage` and `warning` fields of status lines into warnings. A `warning` must persist, because it can rest
+ * on a single slow response, and its repair may restart a server that works.
+ */
+export function listReportedWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { lab, reports } = facts;
   return (['outage', 'warning'] as const).flatMap((field) => {
-    const sentences = new Set(reports.flatMap(({ answers, report }) => (answers ? (report?.[field] ?? []) : [])));
+    const dueReports = reports
+      .filter(({ answers, report }) => answers && report?.[field] !== undefined)
+      .filter(({ name }) => field === 'outage' || hasPersisted(`warning ${name}`, warningDelaysMs.server));
+    const sentences = new Set(dueReports.flatMap(({ report }) => report?.[field] ?? []));
     return [...sentences].map((sentence): Warning => {
-      const reporters = reports.filter(({ answers, report }) => answers && report?.[field] === sentence);
+      const reporters = dueReports.filter(({ report }) => report?.[field] === sentence);
       const nodes = reporters.map(({ name }) => name);
       return {
         code: `status/${field}`,

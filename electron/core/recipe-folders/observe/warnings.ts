@@ -55,7 +55,7 @@ export function listFolderDatabaseWarnings(
     ...(hasElections(database)
       ? [...listQuorumWarnings(facts, hasPersisted), ...disagreementWarnings(database, hasPersisted)]
       : listPrimaryWarnings(facts, hasPersisted)),
-    ...listReportedWarnings(facts),
+    ...listReportedWarnings(facts, hasPersisted),
     ...reports.flatMap((report) => listServerWarnings(facts, report, hasPersisted)),
     ...listIgnoredFieldWarnings(facts),
   ].map((warning) => ({ ...warning, database: database.id }));
