@@ -14,6 +14,8 @@ export interface CardState {
   readonly text: string;
   /** Whether any part of the screen treats the lab as incomplete. */
   readonly isIncomplete: boolean;
+  /** The duration of the last outage according to the strip, or empty if it shows none. */
+  readonly lastOutage: string;
 }
 
 type Recording = typeof globalThis & { cardStates: CardState[]; cardObserver?: MutationObserver };
@@ -34,6 +36,7 @@ export async function recordCard(page: Page): Promise<void> {
         repairs: all('[aria-label="Repairs"] button, .way button'),
         text: all('h2, .status, ol > li, [aria-label="Now"], .warnings, [aria-label="Repairs"]').join(' | '),
         isIncomplete: /Finish lab|lab is incomplete/.test(read(document.querySelector('.lab'))),
+        lastOutage: /Last outage ([\d.]+ s)/.exec(read(document.querySelector('[data-region="strip"]')))?.[1] ?? '',
       };
       const last = states.at(-1);
       if (JSON.stringify({ at: last?.at, ...state }) !== JSON.stringify(last))
@@ -72,14 +75,14 @@ function hasRowBefore({ text }: CardState, moment: number): boolean {
 
 /**
  * Checks that the recorded states tell one true story: the card never vanishes, tells nothing of an earlier incident,
- * raises no alarm and offers no repair after the repair, and ends as recovered. The states are logged in the test's
- * output folder.
+ * raises no alarm and offers no repair after the repair, and ends as recovered, with the same outage as the strip. The
+ * states are logged in the test's output folder.
  */
 export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
   const { brokenAt, repairedAt, repairs, causesSplit = false, canRelapse = false } = plot;
   const faultCount = (plot.faultCount ?? 1) + Number(causesSplit);
   const recorded = await page.evaluate(() => (globalThis as Recording).cardStates);
-  const lines = recorded.map(({ at, text }) => `${new Date(at).toISOString()} ${text}`);
+  const lines = recorded.map(({ at, text, lastOutage }) => `${new Date(at).toISOString()} ${text} [${lastOutage}]`);
   await appendFile(test.info().outputPath('card.log'), `${lines.join('\n')}\n\n`);
   const isRecovered = ({ status }: CardState) => status.startsWith('Recovered');
   const isRepaired = ({ status }: CardState) => status.startsWith('Recover');
@@ -108,4 +111,8 @@ export async function expectOneStory(page: Page, plot: Plot): Promise<void> {
   };
   expect.soft(Object.entries(falseStates).filter(([, states]) => states.length > 0)).toEqual([]);
   expect.soft(story.at(-1)?.status).toMatch(/^Recovered/);
+  const [, duration] = /^Writes stopped for ([\d.]+ s)/.exec(story.at(-1)?.title ?? '') ?? [];
+  // The strip can move on to a later outage, such as a stall of the whole machine, which is no part of this incident.
+  if (duration !== undefined)
+    expect.soft(story.filter(isRecovered).map(({ lastOutage }) => lastOutage)).toContain(duration);
 }

@@ -77,7 +77,7 @@ export async function playStory(
   recipe: string,
   { inject, repair, faultCount = 1 }: Break,
 ): Promise<void> {
-  const { incident, strip } = new LabPage(page);
+  const { incident } = new LabPage(page);
   const title = incident.getByRole('heading', { level: 2 });
   const database = (await client.call('recipe.list', {})).find(({ kind }) => kind === recipe)?.drills?.database;
   const leader = await leaderOf(client, lab, database ?? '');
@@ -116,7 +116,5 @@ export async function playStory(
   const canRelapse = ['lxd', 'incus', 'incus-ovn'].includes(recipe);
   if (canRelapse) await expect.soft(incident.getByRole('status')).toContainText('Recovered', { timeout: 90_000 });
   await expectOneStory(page, { brokenAt, repairedAt, repairs: repair, faultCount, causesSplit, canRelapse });
-  const [, duration] = /^Writes stopped for ([\d.]+\ss)/.exec(await title.innerText()) ?? [];
-  if (duration !== undefined) await expect.soft(strip).toContainText(`Last outage ${duration}`);
   await incident.getByRole('button', { name: 'Dismiss' }).click();
 }
