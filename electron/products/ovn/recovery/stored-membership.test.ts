@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatOvsdbRecord } from '../data/records.ts';
-import { parseOvsdbMembership } from './stored-membership.ts';
+import { createOvsdbMembershipReader, parseOvsdbMembership } from './stored-membership.ts';
 
 const toFile = (...records: object[]) =>
   Buffer.from(records.map((one) => formatOvsdbRecord(one).replace('JSON', 'CLUSTER')).join(''));
@@ -36,4 +36,11 @@ it('uses the records before a torn one', () => {
 it('finds no members in a standalone file, or in one that has yet to join', () => {
   expect(listIds(Buffer.from(formatOvsdbRecord({ name: 'OVN_Northbound' })))).toBe('none');
   expect(listIds(toFile({ server_id: 'aaaa-uuid', remote_addresses: ['tcp:bbbb:6643'] }))).toBe('none');
+});
+
+it('reads a file whose bytes are a part of a larger buffer', async () => {
+  const bytes = new Uint8Array([0, ...toFile(header), 0]).subarray(1, -1);
+  const request = { databaseId: 'nb', replica: { node: 'node-1' }, readBytes: () => Promise.resolve(bytes) };
+  const stored = await createOvsdbMembershipReader((id) => id)({} as never, request as never);
+  expect(stored).toMatchObject({ clusterId: 'c1d0' });
 });

@@ -16,7 +16,8 @@ export const createOvsdbMembershipReader =
   (getFilePath: (databaseId: string) => string): StoredMembershipReader =>
   async (_operator, { databaseId, replica: { node }, readBytes }) => {
     const bytes = await readBytes(getFilePath(databaseId));
-    return bytes === null ? 'none' : parseOvsdbMembership(Buffer.from(bytes), node);
+    if (bytes === null) return 'none';
+    return parseOvsdbMembership(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), node);
   };
 
 /**
@@ -26,7 +27,8 @@ export const createOvsdbMembershipReader =
  */
 export function parseOvsdbMembership(file: Buffer, node: string): MembershipOnDisk | 'none' | 'unreadable' {
   if (!isClusteredFile(file)) return 'none';
-  const [first, ...records] = listIntactRecords(file);
+  const records = parseIntactRecords(file);
+  const first: unknown = records.next().value;
   if (!v.is(headerSchema, first)) return 'unreadable';
   let changes: readonly v.InferOutput<typeof recordSchema>[] = [];
   for (const record of records) {
@@ -49,12 +51,11 @@ export function parseOvsdbMembership(file: Buffer, node: string): MembershipOnDi
   };
 }
 
-function listIntactRecords(file: Buffer): readonly unknown[] {
-  const records: unknown[] = [];
+/** Yields one record at a time, because the log has some for every write since it was last compacted. */
+function* parseIntactRecords(file: Buffer): Generator<unknown> {
   try {
-    for (const record of parseOvsdbRecords(file)) records.push(record);
+    yield* parseOvsdbRecords(file);
   } catch (error) {
     if (!(error instanceof UnreadableFile)) throw error;
   }
-  return records;
 }
