@@ -16,7 +16,6 @@ class Pipe implements Transport {
   onFrame = (listener: (frame: RpcFrame) => void) => (this.#onFrame = listener);
   onClose = (listener: (reason: string) => void) => (this.#onClose = listener);
   close = () => undefined;
-  getBufferedBytes = () => 0;
 
   answer(frame: ServerFrame): void {
     this.#onFrame(JSON.stringify(frame));

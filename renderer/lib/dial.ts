@@ -102,7 +102,6 @@ function createSocketTransport(socket: WebSocket): Transport {
         listener(event.reason === '' ? 'The connection to the Quorate backend was closed.' : event.reason);
     },
     close: () => socket.close(),
-    getBufferedBytes: () => socket.bufferedAmount,
   };
 }
 
@@ -138,7 +137,6 @@ function createPortTransport(port: MessagePort): Transport {
       window.addEventListener('message', onMessage);
     },
     close: () => port.close(),
-    getBufferedBytes: () => 0,
   };
 }
 

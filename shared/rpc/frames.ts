@@ -2,14 +2,15 @@ import type { WireError } from '../errors.ts';
 
 /**
  * The RPC messages from a client, which are the same for every transport. They are sent as JSON in text frames. `t` is
- * the type of the message, and `id` identifies the call, subscription or terminal stream. `ack` confirms received bytes
- * of a stream. `ping` asks for a `pong`, which shows that the backend is still running.
+ * the type of the message, and `id` identifies the call, subscription or terminal stream. `taken` confirms a value of a
+ * topic, and `ack` bytes of a stream. `ping` asks for a `pong`, which shows that the backend is still running.
  */
 export type ClientFrame =
   | { readonly t: 'ping' }
   | { readonly t: 'call'; readonly id: number; readonly name: string; readonly input: unknown }
   | { readonly t: 'cancel'; readonly id: number }
   | { readonly t: 'sub'; readonly id: number; readonly name: string; readonly input: unknown }
+  | { readonly t: 'taken'; readonly id: number }
   | { readonly t: 'unsub'; readonly id: number }
   | { readonly t: 'stream'; readonly id: number; readonly terminalId: string }
   | { readonly t: 'ack'; readonly id: number; readonly bytes: number };

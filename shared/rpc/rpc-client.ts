@@ -84,7 +84,11 @@ export class RpcClient implements BackendClient {
       return noop;
     }
     const id = this.#register({
-      onValue: (value) => onValue(value as TopicValue<N>),
+      onValue: (value) => {
+        // This comes first, so that a listener that throws does not stop the topic.
+        this.#send({ t: 'taken', id });
+        onValue(value as TopicValue<N>);
+      },
       onData: noop,
       onEnd: (error) => {
         this.#handlersById.delete(id);

@@ -13,6 +13,4 @@ export interface Transport {
   /** Called once when either side closes the connection. The reason is empty if it was closed on purpose. */
   onClose(listener: (reason: string) => void): void;
   close(): void;
-  /** Number of bytes that are still waiting to be sent. Always 0 for a MessagePort, which does not report it. */
-  getBufferedBytes(): number;
 }

@@ -16,14 +16,11 @@ class MemoryEndpoint implements Transport {
   #onFrame: (frame: RpcFrame) => void = () => undefined;
   #onClose: (reason: string) => void = () => undefined;
   #isClosed = false;
-  #bufferedLength = 0;
 
   send(frame: RpcFrame): void {
     const peer = this.peer;
     if (this.#isClosed || !peer) return;
-    this.#bufferedLength += frame.length;
     setImmediate(() => {
-      this.#bufferedLength -= frame.length;
       if (!peer.#isClosed) peer.#onFrame(frame);
     });
   }
@@ -42,9 +39,5 @@ class MemoryEndpoint implements Transport {
     setImmediate(() => this.peer?.close());
     this.#isClosed = true;
     this.#onClose('');
-  }
-
-  getBufferedBytes(): number {
-    return this.#bufferedLength;
   }
 }

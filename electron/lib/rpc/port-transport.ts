@@ -43,7 +43,6 @@ export function createPortTransport(port: PortLike): Transport {
       port.close();
       reportCloseOnce();
     },
-    getBufferedBytes: () => 0,
   };
 }
 

@@ -21,6 +21,8 @@ interface OpenRequest {
   readonly kind: 'call' | 'topic' | 'stream';
   /** Ends the request without sending anything. */
   readonly close: () => void;
+  /** Only for a topic. */
+  readonly noteTaken?: () => void;
   /** Only for a stream. */
   readonly terminal?: TerminalSource;
 }
@@ -32,6 +34,7 @@ const clientFrameSchema = v.variant('t', [
   v.strictObject({ t: v.literal('call'), id: requestIdSchema, name: v.string(), input: v.unknown() }),
   v.strictObject({ t: v.literal('cancel'), id: requestIdSchema }),
   v.strictObject({ t: v.literal('sub'), id: requestIdSchema, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('taken'), id: requestIdSchema }),
   v.strictObject({ t: v.literal('unsub'), id: requestIdSchema }),
   v.strictObject({ t: v.literal('stream'), id: requestIdSchema, terminalId: v.string() }),
   v.strictObject({ t: v.literal('ack'), id: requestIdSchema, bytes: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
@@ -41,7 +44,7 @@ const clientFrameSchema = v.variant('t', [
  * Serves the RPC protocol to one client until its transport closes. Text frames are JSON, with their type in `t`. A
  * client opens three kinds of request, each under an ID of its choice:
  * - A call gets one response, unless the client sends `cancel`.
- * - A topic (`sub`) gets values until either side ends it.
+ * - A topic (`sub`) gets values until either side ends it. The client confirms each value (`taken`).
  * - A stream carries the bytes of a terminal in binary frames. The client acknowledges (`ack`) what it has drawn.
  *
  * When the transport closes, all requests are closed. The terminals' shells keep running, since the client may
@@ -99,13 +102,13 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
       const throttledSender = createThrottledSender<TopicValue<TopicName>>({
         send: (value) => send({ t: 'value', id, value }),
         merge: (unsent, newer) => mergeTopicValues(name, unsent, newer),
-        getBufferedBytes: () => transport.getBufferedBytes(),
       });
       const unsubscribe = dispatchSubscription(handlers, name, input, throttledSender.push, (error) => {
         throttledSender.flush();
         endAndNotifyClient(id, error);
       });
       return {
+        noteTaken: throttledSender.noteTaken,
         close: () => {
           unsubscribe();
           throttledSender.close();
@@ -128,6 +131,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     if (frame.t === 'ping') send({ t: 'pong' });
     else if (frame.t === 'call') void handleCall(frame.id, frame.name, frame.input);
     else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
+    else if (frame.t === 'taken') openRequests.get(frame.id)?.noteTaken?.();
     else if (frame.t === 'stream') attachStream(frame.id, frame.terminalId);
     else if (frame.t === 'ack') openRequests.get(frame.id)?.terminal?.ack(frame.bytes);
     else {

@@ -185,6 +185,38 @@ describe.each(Object.entries(pipes))('RPC over %s', (_name, makePipe) => {
     expect(values).toEqual([[]]);
   });
 
+  it('keeps no backlog of old values for a client that is busy, and then sends it the latest', async () => {
+    let push: (name: string) => void = () => undefined;
+    const subscribed = deferred<void>();
+    const { near } = await connect({
+      topics: {
+        labs: (_input, onValue) => {
+          push = (name) => onValue([{ name }] as unknown as readonly []);
+          subscribed.resolve();
+          return () => undefined;
+        },
+      },
+    });
+    // As in a browser, the frames leave the socket at once, and wait for the page.
+    const busy = deferred<void>();
+    const rpc = new RpcClient({
+      send: (frame) => near.send(frame),
+      onFrame: (listener) => near.onFrame((frame) => void busy.promise.then(() => listener(frame))),
+      onClose: (listener) => near.onClose(listener),
+      close: () => near.close(),
+    });
+    onTestFinished(() => rpc.close());
+    const names: (string | undefined)[] = [];
+    rpc.subscribe('labs', {}, (labs) => names.push(labs[0]?.name));
+    await subscribed.promise;
+    for (const name of 'abcdef') {
+      push(name);
+      await delay(30);
+    }
+    busy.resolve();
+    await expect.poll(() => names).toEqual(['a', 'b', 'f']);
+  });
+
   it('sends all events in order, and the last ones before the end of the topic', async () => {
     const { rpc } = await client({
       topics: {

@@ -27,6 +27,5 @@ export function createWebSocketTransport(socket: WebSocket): Transport {
       );
     },
     close: () => socket.close(),
-    getBufferedBytes: () => socket.bufferedAmount,
   };
 }
