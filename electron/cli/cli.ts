@@ -9,7 +9,7 @@ import type { NodeAccess } from '../engines/node-access.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
 import { formatJsonOutput, type OutputName, type OutputSource } from './json/outputs.ts';
 import { getUserShell } from './process/user-shell.ts';
-import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
+import { askInTerminal, canPrompt, forgetNotes, rememberNote } from './process/terminal.ts';
 import type { OpenTrials } from '../features/trials/open-trials.ts';
 import type { Applications } from '../features/applications/applications.ts';
 
@@ -41,7 +41,7 @@ export interface CliContext {
   readonly recipes: Catalogue;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
-  /** The stream for progress, prompts and errors. Only results go to stdout. */
+  /** The stream for progress, notes and errors. Only results go to stdout. */
   readonly stderr: NodeJS.WriteStream;
   /** Aborts at the first Ctrl-C, SIGTERM or SIGHUP, or when the reader of the output is gone. */
   readonly signal: AbortSignal;
@@ -82,11 +82,14 @@ export function printResult<Name extends OutputName>(
     ? [formatJsonOutput(outputName, result, jsonIndent)]
     : formatLines().map((line) => adaptCommandsInText(line, shell));
   cli.write(outputLines.map((line) => `${line}\n`).join(''));
+  forgetNotes(cli);
 }
 
 /** Prints a message that is not part of the result to stderr. Commands in backticks are adapted to the user's shell. */
 export function printNote(cli: CliContext, line: string): void {
-  cli.stderr.write(`${adaptCommandsInText(line, getUserShell())}\n`);
+  const note = `${adaptCommandsInText(line, getUserShell())}\n`;
+  cli.stderr.write(note);
+  rememberNote(cli, note);
 }
 
 /**
@@ -154,24 +157,9 @@ export async function requireConsent(
   if (options.yes !== true && !(await askYesOrNo(cli, question))) throw new LabError('cancelled', refusalMessage);
 }
 
-/** Whether the user can answer {@link askYesOrNo}, in a terminal or in a Windows console. */
-export const canPrompt = ({ stdin, stderr }: CliContext): boolean =>
-  stdin.isTTY ? stderr.isTTY : isInWindowsConsole();
+export { canPrompt };
 
-/** Asks a yes-or-no question. Without a terminal nobody can answer, so the result is yes. */
+/** Asks a yes-or-no question. A script without a terminal cannot answer, and means what it says, so that is a yes. */
 export async function askYesOrNo(cli: CliContext, question: string): Promise<boolean> {
-  const isYes = (answer: string) => /^y(es)?$/i.test(answer.trim());
-  if (!cli.stdin.isTTY && isInWindowsConsole()) return isYes(await askInWindowsConsole(`${question} [y/N] `));
-  if (!cli.stdin.isTTY || !cli.stderr.isTTY) return true;
-  const { createInterface } = await import('node:readline/promises');
-  // The terminal does the line editing itself. With `terminal: true`, readline would send it control characters.
-  const readline = createInterface({ input: cli.stdin, output: cli.stderr, terminal: false });
-  try {
-    const emptyAnswerOnClose = new Promise<string>((resolve) => readline.once('close', () => resolve('')));
-    // Ctrl-C and Ctrl-D mean no.
-    const answer = readline.question(`${question} [y/N] `, { signal: cli.signal }).catch(() => '');
-    return isYes(await Promise.race([answer, emptyAnswerOnClose]));
-  } finally {
-    readline.close();
-  }
+  return !canPrompt(cli) || /^y(es)?$/i.test((await askInTerminal(cli, `${question} [y/N] `)).trim());
 }

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { openTerminal } from '../lib/open-terminal.mjs';
 import { interruptedExitCode, SetupError } from './say.mjs';
 
 /**
@@ -14,7 +15,7 @@ export const isPreapproved = () =>
   /^(true|1)$/.test(process.env.CI ?? '');
 
 /** Whether there is a terminal in which the user can answer a prompt. */
-export const hasTerminal = () => process.stdin.isTTY === true && process.stderr.isTTY === true;
+export const hasTerminal = () => process.stdin.isTTY === true;
 
 /**
  * Asks whether the set-up may change this machine outside its folder, e.g. install a package.
@@ -25,7 +26,8 @@ export const hasTerminal = () => process.stdin.isTTY === true && process.stderr.
 export async function askPermission(question, command) {
   if (isPreapproved()) return;
   const { stdin, stderr } = process;
-  if (!hasTerminal()) {
+  const output = hasTerminal() ? (stderr.isTTY ? stderr : openTerminal()) : null;
+  if (output === null) {
     const message = `${question} There is no terminal to ask in, so nothing was changed.`;
     throw new SetupError(
       message,
@@ -34,8 +36,8 @@ export async function askPermission(question, command) {
     );
   }
   // Start a new line, since the prompt clears the line that it is on.
-  stderr.write('\n');
-  const readline = createInterface({ input: stdin, output: stderr });
+  output.write('\n');
+  const readline = createInterface({ input: stdin, output });
   let wasInterrupted = false;
   readline.once('SIGINT', () => {
     wasInterrupted = true;
@@ -47,6 +49,7 @@ export async function askPermission(question, command) {
   const pendingAnswer = readline.question(`    ${question} [Y/n] `, { signal: closeController.signal });
   const answer = await pendingAnswer.catch(() => 'no');
   readline.close();
+  if (output !== stderr) output.destroy();
   if (wasInterrupted) throw new SetupError('Nothing was changed.', command, interruptedExitCode);
   // `y`, `yes` and an empty answer mean yes.
   if (!/^(y(es)?)?$/i.test(answer.trim())) throw new SetupError('Nothing was changed.', command, /* exit code */ 3);

@@ -7,7 +7,7 @@ import {
 } from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { askYesOrNo, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
+import { askYesOrNo, canPrompt, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
 import { describeChangedTimers } from '../../../shared/text/timer-text.ts';
 import { followRun } from './follow-run.ts';
 
@@ -73,7 +73,7 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
         ...repairCommands.map(({ on, line }) => `  ${on}$ ${line}`),
       ].join('\n');
   printNote(cli, instructions);
-  const isInteractive = !cli.json && cli.stdin.isTTY && cli.stderr.isTTY;
+  const isInteractive = !cli.json && canPrompt(cli);
   if (!isInteractive || !(await askYesOrNo(cli, 'Bring it back now?'))) return;
   const started = await cli.client.call('drill.repair', { runId });
   await followRun(cli, started.runId, { keepsFailedRun: false, printsJsonLines: false });
