@@ -60,6 +60,8 @@ export interface FoundNetwork {
   readonly name: string;
   readonly lab: string;
   readonly subnet: string;
+  /** The `NetworkSpec.internal` that it was created with. Absent if its engine does not keep that, as on Incus. */
+  readonly internal?: boolean;
   readonly labels: Readonly<Record<string, string>>;
   /** The link faults (see `EngineLinks`) that are in effect between nodes. Absent if there are none. */
   readonly links?: readonly LinkState[];

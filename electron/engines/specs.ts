@@ -83,7 +83,7 @@ export interface NetworkSpec {
   readonly role: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
-  /** Whether the network has no external route. */
+  /** Whether the network has no external route. On Docker, the host then has no address in it either. */
   readonly internal: boolean;
   readonly labels: Readonly<Record<string, string>>;
 }

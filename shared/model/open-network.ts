@@ -7,7 +7,7 @@ import type { Parameter, Setting } from './request.ts';
  */
 export const openNetworkKey = 'open-network';
 
-/** The setting of every recipe whose labs are closed by default. */
+/** The setting that every recipe has. Without it, a lab is closed. */
 export const openNetworkParameter: Parameter = {
   key: openNetworkKey,
   title: 'Open the network',

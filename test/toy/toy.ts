@@ -13,7 +13,7 @@ import type { Step } from '../../electron/core/steps/step.ts';
 import { toyDatabase, observeToy } from './observe.ts';
 import { toyClient } from './test-client.ts';
 
-const networks = [{ role: 'mgmt', title: 'Management', internal: true }];
+const networks = [{ role: 'mgmt', title: 'Management' }];
 
 function deploy({ request, subnets, image, resources }: LabContext): readonly Step[] {
   const places = listNodesToDeploy({ request, resources }).map((node) => getNodeAddresses(node, subnets));

@@ -1,12 +1,12 @@
 import type { LabSubnets } from '../../engines/subnets.ts';
 import { nodeCommand } from '../recipes/commands.ts';
-import { getNodeAddresses } from '../recipes/lab-objects.ts';
+import { getNodeAddresses, managementNetwork } from '../recipes/lab-objects.ts';
 import type { NetworkRole } from '../recipes/recipe.ts';
 import type { NodeCommand } from '../steps/step.ts';
 import type { BashScript } from './format/recipe-file.ts';
 
 /** The only network of a lab that is deployed from a recipe folder. */
-export const folderLabNetwork: NetworkRole = { role: 'mgmt', title: 'Management', internal: true, canBeOpened: true };
+export const folderLabNetwork: NetworkRole = managementNetwork;
 
 /** Returns a node's IP address in the lab's network. */
 export const getFolderNodeAddress = (node: string, subnets: LabSubnets): string =>

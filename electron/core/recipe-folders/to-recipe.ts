@@ -1,4 +1,3 @@
-import { openNetworkParameter, openNetworkPrivilege } from '../../../shared/model/open-network.ts';
 import type { KnownPort } from '../recipes/known-port.ts';
 import { waitForExitCommand } from '../recipes/commands.ts';
 import { defineRecipe } from '../recipes/define-recipe.ts';
@@ -58,13 +57,10 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       memoryMiB: file.memoryMiB,
       databases: file.databases.map((database) => toDatabaseInfo(database, file)),
       warnings: folderWarnings,
-      parameters: [...file.settings, formParameter, openNetworkParameter],
+      parameters: [...file.settings, formParameter],
       console: file.console,
       ...(file.connect.length === 0 ? {} : { connections: listConnections(file) }),
-      privileges: [
-        ...toPrivileges(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
-        openNetworkPrivilege,
-      ],
+      privileges: toPrivileges(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
       canResize,
       // Its labs have no entities, such as Pacemaker's resources.
       objects: false,

@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import { openNetworkParameter, openNetworkPrivilege } from '../../../shared/model/open-network.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { supportsDiskFaults, diskFaultsParameter } from './disk.ts';
 import { withNodeSetup } from './node-setup.ts';
@@ -11,8 +12,9 @@ import type { LabContext } from './lab.ts';
 type OptionalKey = 'actions' | 'planAddMember' | 'planRemoveMember';
 
 /**
- * Completes a recipe definition: adds the settings, the upgrade action and the node setup steps that follow from
- * `versions` and `disk`. `planAddMember` and `planRemoveMember` are only required if `info.canResize` is set.
+ * Completes a recipe definition: adds `open-network`, and the settings, the upgrade action and the node setup steps
+ * that follow from `versions` and `disk`. `planAddMember` and `planRemoveMember` are only required if `info.canResize`
+ * is set.
  */
 export function defineRecipe(
   recipe: Omit<Recipe, 'info' | OptionalKey> &
@@ -26,6 +28,7 @@ export function defineRecipe(
   const actions = [...(recipe.actions ?? []), ...upgradeActions];
   const parameters = [
     ...info.parameters,
+    openNetworkParameter,
     ...(versions === undefined ? [] : [buildVersionParameter(versions)]),
     ...(supportsDiskFaults(disk) ? [diskFaultsParameter] : []),
   ];
@@ -43,6 +46,7 @@ export function defineRecipe(
     info: {
       ...info,
       parameters,
+      privileges: [...info.privileges, openNetworkPrivilege],
       actions: actions.map((action) => action.info),
       ...(config && { config: { about: config.about, example: config.example } }),
       ...(disk && { disk: supportsDiskFaults(disk) ? 'can fail' : 'can be wiped' }),

@@ -11,6 +11,12 @@ import type { CurrentLabState, LabContext } from './lab.ts';
 import type { NetworkRole } from './recipe.ts';
 import { findDeployedZone } from '../../../shared/model/zone-layout.ts';
 
+/** The network that every lab has. It is the only one that `open-network` gives a route to the outside. */
+export const managementNetwork = { role: 'mgmt', title: 'Management' } as const;
+
+const isOpenNetwork = (request: LabRequest, role: string): boolean =>
+  role === managementNetwork.role && opensNetwork(request);
+
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */
 export interface NodeAddresses<R extends string = string> {
   /** Short name, e.g. `node-2`. */
@@ -75,12 +81,12 @@ export function imageAndNetworkSteps(
       id: 'networks',
       title: networks.length === 1 ? 'Create the network' : 'Create the networks',
       timeout: 60_000,
-      networks: networks.map(({ role, internal, canBeOpened }) => ({
+      networks: networks.map(({ role }) => ({
         name: `${request.name}-${role}`,
         lab: request.name,
         role,
         subnet: `${subnets[role]}.0/24`,
-        internal: canBeOpened ? !opensNetwork(request) : internal,
+        internal: !isOpenNetwork(request, role),
         labels: buildLabLabels(request, { role }),
       })),
     },
@@ -169,6 +175,5 @@ export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: No
 
 /** Tells the programs of a node, such as `apt`, whether the user has opened its network. They cannot see it quickly. */
 function getNetworkEnvironment(request: LabRequest, { networks }: NodeKind): Readonly<Record<string, string>> {
-  if (!networks.some(({ canBeOpened }) => canBeOpened)) return {};
-  return { QUORATE_NETWORK: opensNetwork(request) ? 'open' : 'closed' };
+  return { QUORATE_NETWORK: networks.some(({ role }) => isOpenNetwork(request, role)) ? 'open' : 'closed' };
 }

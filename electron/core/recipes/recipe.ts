@@ -160,10 +160,6 @@ export interface NetworkRole {
   readonly role: string;
   /** E.g. `Management`. */
   readonly title: string;
-  /** True if the network has no route to the outside. */
-  readonly internal: boolean;
-  /** Set on the one internal network of a closed lab that gets such a route if the user sets `open-network`. */
-  readonly canBeOpened?: true;
 }
 
 /** An action for a running lab, as a plan of the commands that a user would type. */

@@ -56,8 +56,8 @@ function collectChainRules(allRules: string, chain: string): string {
  * Detects whether this machine's firewall drops the traffic of Podman nodes. Docker sets the policy of the FORWARD
  * chain to DROP. Rootless Podman is not affected, because its bridges are in a separate network namespace. For rootful
  * Podman, the effect depends on how netavark (Podman's network backend) stores its rules.
- * - With iptables, netavark accepts the traffic of its networks, but not of internal ones: the underlay of OVN labs,
- *   and the only network of LXD labs. If iptables also filters bridged packets, these networks do not work.
+ * - With iptables, netavark accepts the traffic of its networks, but not of internal ones, which are all networks of
+ *   a closed lab. If iptables also filters bridged packets, these networks do not work.
  * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. Packets that it accepts are still dropped by
  *   FORWARD, so nodes cannot reach external networks either (github.com/containers/netavark issue 977).
  * @returns at most one problem, with the `missingAbilities` that nodes lose. If the rules cannot be read, it is only a
@@ -98,7 +98,7 @@ export async function detectForwardingProblems(
     {
       missingAbilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
-      why: `${policyExplanation} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
+      why: `${policyExplanation} The nodes of a closed lab cannot reach each other, and OVN's tunnels carry no traffic.`,
       fix: formatAcceptCommand('-i podman+ -o podman+'),
     },
   ];

@@ -49,7 +49,14 @@ export async function createNetwork(
         Labels: labels,
       }),
   );
-  const created = { id: response.id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
+  const created = {
+    id: response.id,
+    name: spec.name,
+    lab: spec.lab,
+    subnet: spec.subnet,
+    internal: spec.internal,
+    labels,
+  };
   await removeIfDuplicate(api, created);
   return created;
 }
@@ -150,6 +157,7 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
       name: network.Name,
       lab: network.Labels?.[labelKeys.lab] ?? '',
       subnet: network.IPAM?.Config?.[0]?.Subnet ?? '',
+      internal: network.Internal,
       labels: network.Labels ?? {},
       ...((network.Links ?? []).length === 0 ? {} : { links: network.Links ?? [] }),
     }))

@@ -1,4 +1,3 @@
-import { openNetworkParameter, openNetworkPrivilege } from '../../../shared/model/open-network.ts';
 import { recoverQuorumId, type RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import { observeWith } from '../../core/observers/life-cycle.ts';
@@ -8,7 +7,8 @@ import { combineConfigs, combineParts } from '../../core/recipes/recipe-part.ts'
 import { buildRaftFounderProbe } from '../ovn/raft/deploy.ts';
 import { planCloudDeploy } from './deploy.ts';
 import { cloudDrillWorkloads } from './drill-workloads.ts';
-import { cloudNetworks, uplinkHostImage } from './nodes.ts';
+import { ovnNetworks } from '../ovn/info.ts';
+import { uplinkHostImage } from './nodes.ts';
 import { watchCloud } from './observe/observe-cloud.ts';
 import { cloudWarnings } from './observe/warning-codes.ts';
 import { incusDatabase, incusPart, ovnPart } from './parts.ts';
@@ -48,7 +48,6 @@ const info: Omit<RecipeInfo, 'actions'> = {
     },
     ...pickParameter(ovn.info, 'electionTimer'),
     ...pickParameter(incus.info, 'offlineThreshold'),
-    openNetworkParameter,
     formParameter,
   ],
   console: [
@@ -68,7 +67,6 @@ const info: Omit<RecipeInfo, 'actions'> = {
       text: 'SYS_ADMIN, loop devices, writable /proc/sys/net, no seccomp filter and no AppArmor profile: run instances inside the nodes',
       overHost: true,
     },
-    openNetworkPrivilege,
   ],
   canResize: true,
   hasNetwork: true,
@@ -88,7 +86,7 @@ export const incusOvn = defineRecipe({
   image: 'incus-ovn',
   auxiliaryImages: [uplinkHostImage],
   needToAllow: 'containers',
-  networks: () => cloudNetworks,
+  networks: () => ovnNetworks,
   planDeploy: planCloudDeploy,
   planAddMember: planCloudAddition,
   planRemoveMember: planCloudRemoval,

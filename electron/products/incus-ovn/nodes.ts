@@ -2,19 +2,16 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { nodeSpec, type NodeKind } from '../../core/recipes/lab-objects.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
-import type { NetworkRole } from '../../core/recipes/recipe.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import type { NodeSpec } from '../../engines/specs.ts';
 import { incusDialect } from '../lxd/dialect.ts';
-import { buildLxdNodeKind, listLxdNetworks } from '../lxd/nodes.ts';
+import { buildLxdNodeKind } from '../lxd/nodes.ts';
 import { buildOvnNodeKind, ovnNetworks } from '../ovn/info.ts';
 import { incusPart, ovnPart } from './parts.ts';
 import { uplink } from './uplink.ts';
 
+/** The uplink is a VLAN of this network. */
 const underlay = ovnNetworks.filter(({ role }) => role === 'underlay');
-
-/** The management network is closed, as Incus's is. The uplink is a VLAN of the underlay. */
-export const cloudNetworks: readonly NetworkRole[] = [...listLxdNetworks({ settings: {} }), ...underlay];
 
 /** The folder of the image of the uplink's host. */
 export const uplinkHostImage = 'uplink-host';
@@ -25,7 +22,6 @@ export function buildCloudNodeKind(request: LabRequest, image: string): NodeKind
   const ovn = buildOvnNodeKind(ovnPart.narrowRequest(request), image);
   return {
     ...ovn,
-    networks: cloudNetworks,
     needs: [...new Set([...incus.needs, ...ovn.needs])],
     maxProcesses: incus.maxProcesses + ovn.maxProcesses,
     dataFolder: incusDialect.dataFolder,

@@ -1,4 +1,3 @@
-import { openNetworkParameter, openNetworkPrivilege } from '../../../shared/model/open-network.ts';
 import type { Privilege, RecipeInfo, ConnectionTemplate } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import { rootPrivilege } from '../../core/recipes/root-privilege.ts';
@@ -95,7 +94,6 @@ function buildParameters({ adminArgv, title, supportsTrustPassword }: LxdDialect
       type: 'boolean',
       default: false,
     },
-    openNetworkParameter,
     {
       key: 'separate',
       title: 'Separate networks for clients and members',
@@ -153,7 +151,6 @@ function listPrivileges({ title }: LxdDialect): readonly Privilege[] {
       // Only granted if this setting is on.
       with: 'instances',
     },
-    openNetworkPrivilege,
   ];
 }
 

@@ -1,14 +1,9 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCapability } from '../../engines/specs.ts';
-import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
+import { managementNetwork, type NodeKind, type NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { NetworkRole } from '../../core/recipes/recipe.ts';
 
-/**
- * The lab's networks are internal (no route to the outside), because the daemon would otherwise download lists of
- * instance types and images. The setting `open-network` gives the management network a route.
- */
-const managementNetwork = { role: 'mgmt', title: 'Management', internal: true, canBeOpened: true } as const;
-const apiNetwork = { role: 'api', title: 'API', internal: true } as const;
+const apiNetwork = { role: 'api', title: 'API' } as const;
 
 /** The name and addresses of a node in an LXD or Incus lab. */
 export type LxdNode = NodeAddresses;

@@ -1,7 +1,7 @@
 import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { OvnSources } from './observe/sources.ts';
-import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
+import { managementNetwork, type NodeKind, type NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { rootPrivilege } from '../../core/recipes/root-privilege.ts';
@@ -100,10 +100,7 @@ export const openVswitchPrivileges: readonly Privilege[] = [
 ];
 
 /** The networks of a lab with OVN. */
-export const ovnNetworks = [
-  { role: 'mgmt', title: 'Management', internal: false },
-  { role: 'underlay', title: 'Underlay', internal: true },
-] as const;
+export const ovnNetworks = [managementNetwork, { role: 'underlay', title: 'Underlay' }] as const;
 type OvnNetwork = (typeof ovnNetworks)[number]['role'];
 /** A lab with OVN's management and underlay networks. */
 export type OvnLab = LabContext<OvnNetwork>;

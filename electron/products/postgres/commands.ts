@@ -1,10 +1,10 @@
 import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
 import { nodeCommand } from '../../core/recipes/commands.ts';
-import type { NodeAddresses } from '../../core/recipes/lab-objects.ts';
+import { managementNetwork, type NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { postgresServerLog } from './logs.ts';
 
 /** The lab's only network, which clients and replication share. */
-export const postgresNetworks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+export const postgresNetworks = [managementNetwork] as const;
 /** The name and address of a node in a PostgreSQL lab. */
 export type PostgresNodeAddresses = NodeAddresses<'mgmt'>;
 

@@ -35,7 +35,14 @@ export class FakeNetworks {
       }
     }
     const labels = { [labelKeys.lab]: spec.lab, [labelKeys.role]: spec.role, ...spec.labels };
-    const found = { id: this.newId(), name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
+    const found = {
+      id: this.newId(),
+      name: spec.name,
+      lab: spec.lab,
+      subnet: spec.subnet,
+      internal: spec.internal,
+      labels,
+    };
     this.networks.set(spec.name, found);
     this.events.send({ kind: 'network', action: 'create', lab: spec.lab, name: spec.name, id: found.id });
     return found;

@@ -81,7 +81,7 @@ const nodeKind: NodeKind = {
   image: 'quorate/ovn:1',
   needs: [],
   maxProcesses: 10,
-  networks: [{ role: 'mgmt', title: 'Management', internal: true }],
+  networks: [{ role: 'mgmt', title: 'Management' }],
 };
 /**
  * A minimal two-node recipe for tests of runs. Its commands are placeholders such as `form` and `join`, and it has no

@@ -25,7 +25,7 @@ export const nodeKindWithVolume = (image: string): NodeKind => ({
   needs: [],
   maxProcesses: 10,
   dataFolder: '/data',
-  networks: [{ role: 'mgmt', title: 'Management', internal: true }],
+  networks: [{ role: 'mgmt', title: 'Management' }],
 });
 
 const upgrade: RecipeAction = {

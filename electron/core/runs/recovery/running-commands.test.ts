@@ -21,7 +21,7 @@ const kind: NodeKind = {
   image: 'toy',
   needs: [],
   maxProcesses: 10,
-  networks: [{ role: 'mgmt', title: 'Management', internal: true }],
+  networks: [{ role: 'mgmt', title: 'Management' }],
 };
 
 let engine: FakeEngine;

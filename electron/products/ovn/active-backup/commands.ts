@@ -1,13 +1,13 @@
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
-import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
+import { managementNetwork, type NodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
 import { ovnServices } from '../services.ts';
 import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-commands.ts';
 
 /** The only network of an active-backup lab, which clients, servers and replication share. */
-export const activeBackupNetworks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+export const activeBackupNetworks = [managementNetwork] as const;
 /** The ports at which a node's servers were observed. A server without one has OVN's default port. */
 export type ServerPorts = Readonly<Record<string, number | undefined>>;
 
