@@ -20,6 +20,8 @@ it.each<[string | undefined, readonly Partial<WritingView>[]]>([
   ['Writes have stopped for 9 s', [{ lastPause: { from: 10_000, to: null } }]],
   ['Writes stopped for 49.2 s; none lost', [{ lastPause: outage }]],
   ['Writes stopped for 49.2 s', [{ lastPause: outage, lost: null }]],
+  ['Writes stopped for 49.2 s', [{ lastPause: outage, unchecked: 7 }]],
+  ['Writes stopped for 49.2 s', [{ lastPause: outage, acknowledged: 0 }]],
   ['Writes stopped for 49.2 s; 12 at risk', [{ lastPause: outage, atRisk: 12 }]],
   ['Writes stopped for 49.2 s; 37 lost', [{ lost: 5 }, { lastPause: outage, lost: 42, atRisk: 3 }]],
   ['Writes stopped for at least 49.2 s; none lost', [{ startedAt: 10_001, lastPause: outage }]],

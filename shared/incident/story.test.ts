@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { buildViewWithLinkFaults, partitionFaults } from '../../test/fakes/shared/linked.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
+import { buildWritingView } from '../../test/fakes/shared/writing.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Warning } from '../model/warning.ts';
+import type { WritingView } from '../model/writing.ts';
 import { computeVerdict } from '../verdict/verdict.ts';
 import { attributeFaults, type UserAct } from './acts.ts';
 import { analyseFaults, formatFaultsTitle } from './faults.ts';
@@ -27,14 +29,24 @@ const catchingUp: LabView = {
 };
 
 /** Returns the phase and the faults after each view. The views are `stepMs` apart. */
-function play(views: readonly LabView[], { stepMs = 3000, acts = [] as readonly UserAct[] } = {}) {
+function play(
+  views: readonly LabView[],
+  { stepMs = 3000, acts = [] as readonly UserAct[], writing = [] as readonly WritingView[] } = {},
+) {
   let story: Story | null = null;
   return views.map((shown, index) => {
     const view = { ...shown, at: (index + 1) * stepMs };
     const pastActs = acts.filter(({ at }) => at <= view.at);
     const faults = attributeFaults(view, analyseFaults(view, []).faults, pastActs, []);
     const verdict = computeVerdict(view, view.at);
-    story = advanceStory(story, { view, faults, acts: pastActs, verdict, writing: null, now: view.at });
+    story = advanceStory(story, {
+      view,
+      faults,
+      acts: pastActs,
+      verdict,
+      writing: writing[index] ?? null,
+      now: view.at,
+    });
     return story && `${story.phase}: ${story.faults.map((one) => one.pastText ?? one.eventText).join(', ')}`;
   });
 }
@@ -47,6 +59,16 @@ it('keeps a fault through its repair until the lab has stayed healthy, and repla
     ...Array<string>(2).fill('recovered: node-3 was killed'),
     'fault: node-1 was killed',
   ]);
+});
+
+it('does not call a healthy lab recovered while its client still fails', () => {
+  const writing = [null, null, null, null, 13_000, 13_000, 13_000].map((to) =>
+    buildWritingView({ lastPause: { from: 3000, to } }),
+  );
+  const phases = play([down('node-3'), ...Array<LabView>(6).fill(healthy)], { writing }).map(
+    (one) => one?.split(':')[0],
+  );
+  expect(phases).toEqual(['fault', ...Array<string>(5).fill('recovering'), 'recovered']);
 });
 
 it('does not promise that Results has a fault of one second', () => {

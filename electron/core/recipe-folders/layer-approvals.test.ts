@@ -55,6 +55,19 @@ it('names what is not approved, and remembers each part by its content', async (
   expect((await findRefusal(readLayer({ packages: [file], layer })))?.message).toBe(`You have not approved ${layer}.`);
 });
 
+it('refuses a layer at every check of one process, until the user has approved all its parts', async () => {
+  const { open, layer, file } = setUp();
+  const { layers } = open();
+  const both = readLayer({ packages: [file], layer });
+  const check = () => layers.assertApproved(both);
+  expect(check).toThrow(`You have not approved ${file} and ${layer}.`);
+  expect(check).toThrow(`You have not approved ${file} and ${layer}.`);
+  await layers.approve(readLayer({ layer }));
+  expect(check).toThrow(`You have not approved ${file}.`);
+  await layers.approve(both);
+  expect(check).not.toThrow();
+});
+
 it('does not approve files that have changed since their review', async () => {
   const { open, findRefusal, layer } = setUp();
   const reviewed = readLayer({ layer });

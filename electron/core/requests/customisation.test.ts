@@ -42,6 +42,17 @@ it('refuses a value with the quotes of a configuration file', () => {
   expect(listErrors(`recipe: postgres\nconfig: {search_path: "'a, b'"}`)).toEqual([expect.stringMatching(/in quotes/)]);
 });
 
+it.each([
+  ['a line feed', '32MB\nfsync = off'],
+  ['a carriage return', '32MB\rfsync = off'],
+  ['a null character', '32MB\0'],
+  ['4001 characters', 'x'.repeat(4001)],
+])('refuses a value with %s, from a file and from any other request', (_title, value) => {
+  const message = 'The value of work_mem is not one line of at most 4000 characters.';
+  expect(listErrors(`recipe: postgres\nconfig: {work_mem: ${JSON.stringify(value)}}`)).toEqual([`2: ${message}`]);
+  expect(() => readRequest({ recipe: 'postgres', config: { work_mem: value } }, context)).toThrow(message);
+});
+
 it('refuses a relative path in a file whose own path is unknown', () => {
   expect(listErrors('recipe: postgres\ndata: [schema.sql]', null)).toEqual([
     expect.stringMatching(/not an absolute path/),
