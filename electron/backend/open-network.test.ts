@@ -50,7 +50,9 @@ describe('a recipe folder', () => {
 describe('an open lab', () => {
   it('stays open in its new members, its snapshots and its lab file', async () => {
     const { own, lastCreated } = await setUp();
+    await own.client.call('recipe.allow', { recipe: 'mine', need: 'open-network' });
     await own.deploy('mine', { settings: open });
+    await own.restart();
     await own.runToCompletion(() => own.client.call('member.add', { lab: 'a' }));
     expect(lastCreated()).toEqual(openLab);
     expect(JSON.stringify(await own.client.call('labFile.export', { lab: 'a' }))).toContain('open-network: true');

@@ -1,5 +1,4 @@
 import type { WireError } from '../../shared/errors.ts';
-import { openNetworkKey, opensNetwork } from '../../shared/model/open-network.ts';
 import {
   offersContainersAndVms,
   type DraftRequest,
@@ -62,10 +61,7 @@ export function createEmptyDeployForm(parameters: readonly Parameter[], defaultN
   };
 }
 
-/**
- * Creates a form that is filled in from a request, which comes from a lab file, a link or another lab. The network
- * stays closed, because only the user may open it.
- */
+/** Creates a form that is filled in from a request, which comes from a lab file, a link or another lab. */
 export function createDeployForm(
   request: DraftRequest,
   parameters: readonly Parameter[],
@@ -79,7 +75,7 @@ export function createDeployForm(
     nodes: String(request.nodes ?? (request.zonesText === undefined ? form.nodes : '')),
     zones: request.zonesText ?? formatZones(request.zones ?? []),
     memoryMiB: request.memoryMiB === undefined ? form.memoryMiB : String(request.memoryMiB),
-    settings: { ...form.settings, ...request.settings, ...(opensNetwork(request) && { [openNetworkKey]: false }) },
+    settings: { ...form.settings, ...request.settings },
     customisation: formatCustomisation(request),
   };
 }

@@ -2,7 +2,6 @@
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import { listLabFileActions } from '../../shared/model/member-actions.ts';
-  import { openNetworkKey, openNetworkPrivilege, opensNetwork } from '../../shared/model/open-network.ts';
   import {
     memoryLimits,
     getNodeLimits,
@@ -11,7 +10,6 @@
     type LabRequest,
     type Parameter,
   } from '../../shared/model/request.ts';
-  import { listLayerPaths, pickLayer } from '../../shared/model/layer.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
@@ -145,9 +143,8 @@
     const checkedInput = input;
     let isCurrent = true;
     deployError = null;
-    // The questions about the recipe's need and about a layer come with the deploy, and must not make the form invalid.
-    const asksLater = recipe.consent !== undefined || listLayerPaths(pickLayer(checkedInput)).length > 0;
-    shell.client.call('lab.check', { ...checkedInput, ...(asksLater && { beforeConsent: true }) }).then(
+    // The questions about privileges and about a layer come with the deploy, and must not make the form invalid.
+    shell.client.call('lab.check', { ...checkedInput, beforeConsent: true }).then(
       (request) => {
         if (!isCurrent) return;
         validRequest = request;
@@ -306,21 +303,7 @@
     {/if}
   </form>
   {#snippet actions()}
-    <!-- This question and the errors are beside the buttons, because the form can be longer than the dialog. -->
-    {#if opensNetwork(initialRequest)}
-      <div class="refusal">
-        <Notice kind="warn" title={words.options.asksForOpenNetwork} text="{openNetworkPrivilege.text}.">
-          <label class="consent">
-            <input
-              type="checkbox"
-              checked={opensNetwork(form)}
-              onchange={(event) => (form.settings[openNetworkKey] = event.currentTarget.checked)}
-            />
-            {words.options.allowOpenNetwork}
-          </label>
-        </Notice>
-      </div>
-    {/if}
+    <!-- The errors are beside the buttons, because the form can be longer than the dialog. -->
     {#each errors.generalErrors as formError (formError.message)}
       <div class="refusal"><Notice kind="danger" urgent title={formError.message} text={formError.fix ?? ''} /></div>
     {/each}
@@ -362,13 +345,6 @@
   }
   .refusal {
     width: 100%;
-  }
-  .consent {
-    display: flex;
-    gap: 8px;
-    align-items: center;
-    margin-top: 8px;
-    accent-color: var(--accent);
   }
   .name {
     width: 100%;

@@ -1,5 +1,5 @@
-import type { RecipeNeed } from '../../shared/model/recipe-need.ts';
-import { describeHostPrivileges } from '../../shared/text/host-privileges.ts';
+import { openNetworkKey } from '../../shared/model/open-network.ts';
+import { findNeededPrivilege, type RecipeNeed } from '../../shared/model/recipe-need.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { ConfirmationDialogs } from './questions.svelte.ts';
 import type { BackendStores } from './stores.svelte.ts';
@@ -13,21 +13,23 @@ interface ShellParts {
 }
 
 /**
- * Asks whether a built-in recipe may have its need, and has the backend remember a yes.
+ * Asks whether a lab, or all labs of a recipe, may have a privilege beyond the lab, and tells the backend a yes.
  * @returns whether the user has allowed it
  */
 export async function askToAllowNeed(shell: ShellParts, recipeNeed: RecipeNeed): Promise<boolean> {
   const text = words.needConsent;
   const recipe = shell.stores.recipe(recipeNeed.recipe);
   const title = recipe?.title ?? recipeNeed.recipe;
+  const { need, lab } = recipeNeed;
+  const isNetwork = need === openNetworkKey;
   const isAllowed = await shell.questions.confirm({
-    title: text.question(title),
-    lead: text.risk,
+    title: isNetwork ? text.networkQuestion(lab ?? title) : text.question(lab ?? title),
+    lead: isNetwork ? text.networkRisk : text.risk,
     affectedObjects: [
-      [text.privilege, recipe === undefined ? recipeNeed.need : describeHostPrivileges(recipe).join('\n')],
-      [text.alternative, text.virtualMachines],
+      [text.privilege, `${findNeededPrivilege(recipe, need)?.text ?? need}.`],
+      [text.alternative, isNetwork ? text.packages : text.virtualMachines],
     ],
-    note: text.remembered(title),
+    note: lab === undefined ? text.remembered(title) : text.oneLab,
     cancelTitle: words.common.cancel,
     confirmTitle: text.allow,
     isDangerous: true,

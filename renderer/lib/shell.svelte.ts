@@ -131,7 +131,7 @@ export class Shell {
       const review = await this.client.call('layer.look', layer);
       if (!(await this.recipeDialogs.reviewLayer(review))) throw new LabError('cancelled', 'Cancelled.');
       await this.client.call('layer.approve', { ...layer, layerVersion: review.layerVersion });
-      return this.client.call(name, input);
+      return this.callWithNeedConsent(name, input);
     }
   }
 
@@ -143,13 +143,12 @@ export class Shell {
       if (code !== 'input/unapproved' || hash === undefined) throw thrown;
       if (!(await this.recipeDialogs.review({ source: { hash }, purpose: 'approve' })))
         throw new LabError('cancelled', 'Cancelled.');
-      return this.client.call(name, input);
+      return this.callWithNeedConsent(name, input);
     }
   }
 
   /**
-   * Makes a backend call that can deploy a built-in recipe. If its need is not allowed, asks the user, and retries the
-   * call.
+   * Makes a backend call that can deploy a lab. For each privilege that is not allowed, asks the user, and retries.
    * @throws LabError 'cancelled' if the user does not allow it
    */
   async callWithNeedConsent<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
@@ -159,7 +158,7 @@ export class Shell {
       const { needToAllow } = toWireError(thrown);
       if (needToAllow === undefined) throw thrown;
       if (!(await askToAllowNeed(this, needToAllow))) throw new LabError('cancelled', 'Cancelled.');
-      return this.client.call(name, input);
+      return this.callWithNeedConsent(name, input);
     }
   }
 

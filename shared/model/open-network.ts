@@ -21,6 +21,7 @@ export const openNetworkParameter: Parameter = {
 export const openNetworkPrivilege: Privilege = {
   text: 'A route to the outside: programs in the nodes can connect to the internet, your local network and this machine',
   with: openNetworkKey,
+  need: openNetworkKey,
 };
 
 /** Whether a lab has that setting on. Its settings must be validated, which turns words such as `yes` into booleans. */

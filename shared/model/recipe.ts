@@ -128,6 +128,8 @@ export interface Privilege {
   readonly overHost?: true;
   /** Key of a boolean setting. The privilege is only granted if it is on. */
   readonly with?: string;
+  /** Its name in `--allow`, if each lab needs the user's consent to it. A recipe folder's approval covers its own. */
+  readonly need?: string;
 }
 
 /** The description of an action, for menus, forms and `quorate do`. */

@@ -1,4 +1,4 @@
-import { openNetworkKey } from '../model/open-network.ts';
+import type { RecipeNeed } from '../model/recipe-need.ts';
 import type { Privilege, RecipeInfo } from '../model/recipe.ts';
 import { usesVirtualMachines, type LabRequest } from '../model/request.ts';
 import { plural } from '../text/sentences.ts';
@@ -14,6 +14,8 @@ export interface WalkthroughRights {
   }[];
   /** Privileges that reach beyond the nodes, to the host. They need a confirmation of their own. */
   readonly overHost: readonly string[];
+  /** Those of them that have a name in `--allow`, once for each recipe. */
+  readonly needs: readonly (RecipeNeed & { readonly text: string })[];
 }
 
 /**
@@ -43,6 +45,7 @@ export function getWalkthroughRights(
   existingLab: ExistingLab | null = null,
 ): WalkthroughRights {
   const hostPrivileges = new Set<string>();
+  const needsByKey = new Map<string, WalkthroughRights['needs'][number]>();
   const labs = requestedLabs.map(({ title, needs, privileges }, index) => {
     const reusedLab = index === 0 ? existingLab : null;
     const isVirtual = reusedLab === null ? needs.on === 'vm' : usesVirtualMachines(reusedLab);
@@ -52,16 +55,18 @@ export function getWalkthroughRights(
     );
     // Privileges over the host are listed once for the whole walkthrough, and all others with their lab.
     for (const privilege of granted) if (reachesHost(privilege)) hostPrivileges.add(privilege.text);
+    for (const { need, text } of granted)
+      if (need !== undefined) needsByKey.set(`${needs.recipe} ${need}`, { recipe: needs.recipe, need, text });
     return {
       text: describeLab(title, needs, isVirtual),
       privileges: granted.filter((privilege) => !reachesHost(privilege)).map(({ text }) => text),
     };
   });
-  return { labs, overHost: [...hostPrivileges] };
+  return { labs, overHost: [...hostPrivileges], needs: [...needsByKey.values()] };
 }
 
 /** Whether a privilege lets the nodes take over the host, or connect to it and its networks. */
-const reachesHost = (privilege: Privilege) => privilege.overHost === true || privilege.with === openNetworkKey;
+const reachesHost = (privilege: Privilege) => privilege.overHost === true || privilege.need !== undefined;
 
 /**
  * Describes a lab for the user, e.g. `LXD, 3 nodes, virtual machines, instances=true`.

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { openNetworkKey } from '../../../shared/model/open-network.ts';
+import { openNetworkPrivilege } from '../../../shared/model/open-network.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import { combineValidationErrors, type ValidationError } from '../../lib/files/validation-errors.ts';
 import { readTextFile } from '../../lib/files/read-text-file.ts';
@@ -45,8 +45,8 @@ export interface DeployInput {
    * folder.
    */
   readonly review: RecipeReview | null;
-  /** Whether a file opens the lab's network, and not the user's own `--set`. */
-  readonly isNetworkOpenedByFile: boolean;
+  /** The privileges that the user's own `--set` turns on, by their names in `--allow`. Typing that is consent. */
+  readonly typedNeeds: readonly string[];
   /** Adds the file and line to an error of the backend, if the cause of the error is in a file. */
   addErrorLocation(error: unknown): unknown;
 }
@@ -103,10 +103,12 @@ export async function readDeployInput(
     const errors = flattenErrors(error);
     return toCombinedError(labFile === null ? errors : labFile.addPositions(errors, fieldsFromOptions));
   };
-  const isNetworkOpenedByFile =
-    parseBooleanWord(String(input.settings?.[openNetworkKey])) === true &&
-    !options.set.some((text) => parseSettingOption(text)[0] === openNetworkKey);
-  return { input, review, isNetworkOpenedByFile, addErrorLocation };
+  const typedSettings = new Map(options.set.map((text) => parseSettingOption(text)));
+  const builtInPrivileges = review === null ? (cli.recipes.get(input.recipe)?.info.privileges ?? []) : [];
+  const typedNeeds = [openNetworkPrivilege, ...builtInPrivileges].flatMap(({ with: key, need = [] }) =>
+    key !== undefined && parseBooleanWord(typedSettings.get(key) ?? '') === true ? need : [],
+  );
+  return { input, review, typedNeeds, addErrorLocation };
 }
 
 /**

@@ -5,7 +5,6 @@ import { printNote, requireConsent, type CliContext } from '../cli.ts';
 import { readDeployInput, type DeployInput, type DeployInputOptions } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { fetchLabSummaries } from './labs.ts';
-import { requireNetworkConsent, withoutNetworkConsent } from './network-consent.ts';
 import { approveRecipeReview, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { isPathArgument, isRecipeFolder } from '../recipes/recipe-path.ts';
 import { approveOwnLayer } from '../recipes/approve-layer.ts';
@@ -43,8 +42,7 @@ export async function startDeploy(
   deployInput: DeployInput,
   givenOptions: DeployOptions,
 ): Promise<{ readonly runId: string; readonly lab: string }> {
-  if (deployInput.isNetworkOpenedByFile) await requireNetworkConsent(cli, 'The file', givenOptions);
-  const options = withoutNetworkConsent(givenOptions);
+  const options = { ...givenOptions, allow: [...(givenOptions.allow ?? []), ...deployInput.typedNeeds] };
   const { package: packages = [], layer } = options;
   await approveOwnLayer(cli, withAbsolutePaths({ packages, ...(layer !== undefined && { layer }) }, resolve()));
   if (options.trust) await trustFolder(cli, deployInput, options);

@@ -62,7 +62,7 @@ export const addCustomisationOptions = (command: Command): Command =>
 export const allowOption = () =>
   repeatableOption(
     '--allow <need>',
-    'grant a privilege that reaches beyond the containers: a need of the recipe, such as containers, or open-network to a file',
+    'grant a privilege that reaches beyond the containers: containers, namespaces, open-network, or another need of a recipe folder',
   );
 
 /** Adds the options that approve a recipe folder (`ApprovalOptions`) to a command. */

@@ -5,9 +5,9 @@ import { needNames } from '../../core/recipe-folders/privileges.ts';
 import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
 
 /**
- * Allows the need of a built-in recipe until this command ends, if `--allow` names it or the user agrees in a terminal.
- * As for the other privileges that reach beyond a lab, neither `--yes` nor a missing terminal counts as consent.
- * @param refusal the backend's error, which says what the need allows
+ * Allows a privilege beyond the lab until this command ends, if `--allow` names it or the user agrees in a terminal.
+ * Neither `--yes` nor a missing terminal counts as consent.
+ * @param refusal says what the need allows
  * @throws LabError `refusal` if the user cannot be asked, 'cancelled' if they say no, 'input/invalid' for a misspelt
  *   `--allow`
  */
@@ -25,8 +25,9 @@ export async function allowRecipeNeed(
   if (!allow.includes(need)) {
     if (yes === true || !canPrompt(cli)) throw refusal;
     printNote(cli, refusal.message);
-    printNote(cli, `A lab on virtual machines (\`--on vm\`) does not need it. \`--allow ${need}\` agrees in advance.`);
-    await requireConsent(cli, {}, 'Allow it for this command?', 'Nothing was created.');
+    printNote(cli, refusal.fix ?? '');
+    const question = need === openNetworkKey ? 'Open the network?' : 'Allow it for this command?';
+    await requireConsent(cli, {}, question, 'Nothing was created.');
   }
   await cli.client.call('recipe.allow', { recipe, need });
 }

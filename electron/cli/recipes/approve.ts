@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
+import { openNetworkKey } from '../../../shared/model/open-network.ts';
 import type { RecipeReview, RecipeSource } from '../../../shared/model/recipe-folder.ts';
 import { combineValidationErrors, createValidationError } from '../../lib/files/validation-errors.ts';
 import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
@@ -8,7 +9,7 @@ import { isExistingDirectory, isPathArgument } from './recipe-path.ts';
 import { formatRecipeReview } from './review-lines.ts';
 import { approveLayer } from './approve-layer.ts';
 
-/** The options with which a recipe folder is approved, or the need of a built-in recipe is allowed. */
+/** The options with which a recipe folder is approved, or a privilege beyond a lab is allowed. */
 export interface ApprovalOptions {
   /** Approves without a prompt. */
   readonly yes?: true;
@@ -72,7 +73,9 @@ export async function approveRecipeReview(
   options: ApprovalOptions,
   shouldAddToList = false,
 ): Promise<RecipeReview> {
-  const { allow = [], trust } = options;
+  const { trust } = options;
+  // An open network is granted to one lab, never to a recipe.
+  const allow = (options.allow ?? []).filter((privilege) => privilege !== openNetworkKey);
   // A recipe that ships with Quorate needs no grants.
   const grantsNothing = review.origin === 'shipped' || (allow.length === 0 && trust === undefined);
   if (!review.approved) await promptForApproval(cli, review, options);
@@ -81,7 +84,7 @@ export async function approveRecipeReview(
     hash: review.hash,
     add: shouldAddToList,
     trustFolder: trust === true,
-    allow: [...allow],
+    allow,
   });
 }
 
@@ -102,29 +105,24 @@ async function promptForApproval(cli: CliContext, review: RecipeReview, options:
 }
 
 /**
- * Makes a backend call. If it fails because a recipe folder or a layer is not approved, or the need of a built-in
- * recipe is not allowed, asks for that and retries the call.
+ * Makes a backend call. If it fails because a recipe folder or a layer is not approved, or a privilege is not allowed,
+ * asks for that and retries the call.
  */
 export async function withApproval<T>(cli: CliContext, options: ApprovalOptions, call: () => Promise<T>): Promise<T> {
-  // The backend names one thing at a time: the recipe or its need, and then the layer.
-  const callWithRecipe = async () => {
+  // The backend names one thing at a time. If it names the same again, the answer did not suffice.
+  for (const asked = new Set<string>(); ;) {
     try {
       return await call();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // Only an error about a missing approval names a need or a recipe version.
-      const { needToAllow, recipeVersion: hash } = error;
+      const { needToAllow, recipeVersion: hash, layerToApprove } = error;
+      const subject = JSON.stringify([needToAllow, hash, layerToApprove]);
+      if (asked.has(subject)) throw error;
+      asked.add(subject);
       if (needToAllow !== undefined) await allowRecipeNeed(cli, needToAllow, error, options);
       else if (hash !== undefined) await approveRecipeReview(cli, await fetchReview(cli, { hash }), options);
+      else if (layerToApprove !== undefined) await approveLayer(cli, layerToApprove, options);
       else throw error;
-      return call();
     }
-  };
-  try {
-    return await callWithRecipe();
-  } catch (error) {
-    if (!(error instanceof LabError) || error.layerToApprove === undefined) throw error;
-    await approveLayer(cli, error.layerToApprove, options);
-    return call();
   }
 }

@@ -7,6 +7,7 @@ import { recipeFileNames, type RecipeFile } from '../../core/recipe-folders/form
 import { hasScriptSyntaxErrors, type ScriptLineMapper } from '../../features/trials/recipe-test/cases/file.ts';
 import { createRecipeTestBackend } from '../../features/trials/scripted/create-backend.ts';
 import {
+  listLabShapes,
   listPlanCases,
   planBuiltInTest,
   planFolderTest,
@@ -63,9 +64,11 @@ export async function testRecipe(
   const version = isRecipeFolder ? { recipeVersion: hash } : {};
   const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm ? { vm } : {}) };
   // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
-  const checkRequest = () => cli.client.call('lab.check', request);
   // A recipe folder has been approved above.
-  await (isRecipeFolder ? checkRequest() : withApproval(cli, options, checkRequest));
+  if (isRecipeFolder) await cli.client.call('lab.check', request);
+  else
+    for (const shape of listLabShapes(recipeUnderTest, plan))
+      await withApproval(cli, options, () => cli.client.call('lab.check', { ...request, ...shape }));
   const recipeLabel = isRecipeFolder ? `${name} (version ${shortenHash(hash)})` : name;
   printNote(cli, `Testing ${recipeLabel}. The first test also builds its image.`);
   const progress = new TestProgress(cli);

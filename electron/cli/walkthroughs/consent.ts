@@ -1,15 +1,14 @@
-import { opensNetwork } from '../../../shared/model/open-network.ts';
 import { getWalkthroughRights, type ExistingLab } from '../../../shared/walkthrough/rights.ts';
-import type { RequestedLab, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
+import type { WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
+import { createNeedRefusal } from '../../core/runs/approval.ts';
 import { printNote, requireConsent, type CliContext } from '../cli.ts';
-import { requireNetworkConsent, withoutNetworkConsent } from '../labs/network-consent.ts';
+import { allowRecipeNeed } from '../recipes/allow-need.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
- * Shows the commands and privileges of a walkthrough file that is not part of Quorate, and asks for consent. There are
- * up to two prompts: `question`, and one for privileges over the host, if the walkthrough needs any. With `--yes` or
- * without a terminal, both count as answered with yes, but the warnings are still printed. A walkthrough that opens
- * the network of a lab needs a consent of its own (`requireNetworkConsent`).
+ * Shows the commands and privileges of a walkthrough file that is not part of Quorate, and asks for consent. `--yes` or
+ * a missing terminal answers `question`, but gives no privilege beyond a lab. That holds in an existing lab too, since
+ * its privileges were not given to this file's commands.
  * @param question the first prompt, e.g. `Start it?`, or null to skip it
  * @param options `existing` is a lab that the walkthrough uses instead of deploying its first lab
  * @returns whether the walkthrough gets privileges over the host
@@ -21,7 +20,7 @@ export async function requireWalkthroughConsent(
   question: string | null,
   options: ApprovalOptions & { readonly existing?: ExistingLab | null },
 ): Promise<boolean> {
-  const { labs: labDescriptions, overHost: hostPrivileges } = getWalkthroughRights(labs, options.existing);
+  const { labs: labDescriptions, overHost: hostPrivileges, needs } = getWalkthroughRights(labs, options.existing);
   const needsHostPrivileges = hostPrivileges.length > 0;
   printNote(cli, 'This walkthrough is not part of Quorate.');
   const hasPrompt = question !== null || needsHostPrivileges;
@@ -37,43 +36,21 @@ export async function requireWalkthroughConsent(
   for (const privilege of hostPrivileges)
     printNote(cli, `\nWARNING: it gets rights over this machine.\n  ${privilege}.\n`);
   if (question !== null) await requireConsent(cli, options, question, 'Nothing was started.');
-  const opensAnyNetwork = labs.some(({ needs }) => opensNetwork(needs));
-  if (opensAnyNetwork) await requireNetworkConsent(cli, 'The walkthrough', options);
-  if (hostPrivileges.length > (opensAnyNetwork ? 1 : 0))
+  for (const { text, ...need } of needs) await allowRecipeNeed(cli, need, createNeedRefusal(need, text), options);
+  // The others belong to recipe folders, whose approval needs `--allow` for them.
+  if (hostPrivileges.some((privilege) => needs.every(({ text }) => text !== privilege)))
     await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
   return needsHostPrivileges;
 }
 
 /**
- * Asks up front for approval of the recipe folders that these labs use, so that the walkthrough is not interrupted for
- * that later.
- * @throws LabError 'input/*' | 'cancelled'
+ * Asks up front for the approvals and consents that these labs need, so that the walkthrough is not interrupted later.
+ * @throws LabError 'input/*' | 'engine/*' | 'cancelled'
  */
-export async function approveRecipes(
+export async function approveLabs(
   cli: CliContext,
   labs: WalkthroughFile['labs'] = [],
   options: ApprovalOptions,
 ): Promise<void> {
-  for (const { needs: labRequest } of labs) {
-    // Only recipe folders have a version. `lab.check` fails if that version is not approved, and `withApproval` then
-    // asks.
-    const usesRecipeFolder = (labRequest.recipeVersion ?? cli.recipes.get(labRequest.recipe)?.version) !== undefined;
-    if (usesRecipeFolder)
-      await withApproval(cli, withoutNetworkConsent(options), () => cli.client.call('lab.check', labRequest));
-  }
-}
-
-/**
- * Asks up front for the needs of the built-in recipes that these labs use. The consent ends with this command, so it
- * only serves labs that the command deploys itself.
- * @throws LabError 'input/*' | 'engine/*' | 'cancelled'
- */
-export async function allowRecipeNeeds(
-  cli: CliContext,
-  labs: readonly RequestedLab[],
-  options: ApprovalOptions,
-): Promise<void> {
-  for (const { needs: labRequest } of labs)
-    if (cli.recipes.get(labRequest.recipe)?.needToAllow !== undefined)
-      await withApproval(cli, withoutNetworkConsent(options), () => cli.client.call('lab.check', labRequest));
+  for (const { needs } of labs) await withApproval(cli, options, () => cli.client.call('lab.check', needs));
 }

@@ -11,7 +11,7 @@ import {
 } from '../../features/walkthroughs/storage/shipped.ts';
 import { listRunnableCommands } from '../../features/walkthroughs/storage/walkthrough-files.ts';
 import { requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
-import { allowRecipeNeeds, approveRecipes, requireWalkthroughConsent } from './consent.ts';
+import { approveLabs, requireWalkthroughConsent } from './consent.ts';
 import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import { findNeededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 import type { ApprovalOptions } from '../recipes/approve.ts';
@@ -54,8 +54,7 @@ export async function runWalkthroughFile(
       options,
     );
   await requireEngine(cli);
-  await approveRecipes(cli, labs, options);
-  await allowRecipeNeeds(cli, labs, options);
+  await approveLabs(cli, labs, options);
   const stepReports = await runWalkthrough(walkthrough, {
     client: cli.client,
     engine: cli.engine,

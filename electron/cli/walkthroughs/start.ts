@@ -4,8 +4,7 @@ import { isUserWalkthroughPath } from '../../features/walkthroughs/storage/shipp
 import { requireEngine, printNote, printResult, formatTable, type CliContext } from '../cli.ts';
 import { awaitFirstValue } from '../first-value.ts';
 import { followRun } from '../labs/follow-run.ts';
-import { withoutNetworkConsent } from '../labs/network-consent.ts';
-import { approveRecipes, requireWalkthroughConsent } from './consent.ts';
+import { approveLabs, requireWalkthroughConsent } from './consent.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /** Runs `quorate walkthrough list`: prints the built-in walkthroughs, with the user's progress. */
@@ -46,9 +45,7 @@ export async function startWalkthrough(
     hostRights: getsHostRights,
     ...(options.lab === undefined ? {} : { lab: options.lab }),
   };
-  const { lab, runId } = await withApproval(cli, withoutNetworkConsent(options), () =>
-    cli.client.call('walkthrough.start', request),
-  );
+  const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', request));
   if (runId !== null) await followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false });
   // Wait until the backend has taken the snapshot of the first step. Exiting earlier would interrupt that.
   const view = await awaitFirstValue(
@@ -82,6 +79,7 @@ async function askForConsent(cli: CliContext, name: string, options: ApprovalOpt
     existing: existingLabRequest,
   });
   // The first lab needs no approval here: either it exists already, or `walkthrough.start` asks for it.
-  await approveRecipes(cli, file.labs?.slice(1), options);
+  await requireEngine(cli);
+  await approveLabs(cli, file.labs?.slice(1), options);
   return getsHostRights;
 }

@@ -55,8 +55,8 @@ export interface Recipe {
     readonly usageMarker?: { readonly file: string; readonly text: string };
   };
   /**
-   * For a built-in recipe whose every lab weakens the isolation from the host: the need that the user must allow before
-   * a deploy in containers.
+   * For a built-in recipe whose every lab weakens the isolation from the host: the need that does so. The app
+   * remembers the user's consent to it, whereas it asks about any other for each lab.
    */
   readonly needToAllow?: NodeCapability;
   /** Refuses settings that cannot form a lab together, before anything is created. @throws LabError 'input/*' */

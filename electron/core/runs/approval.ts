@@ -1,9 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
-import { describeHostPrivileges } from '../../../shared/text/host-privileges.ts';
-import type { LabRequest } from '../../../shared/model/request.ts';
+import { openNetworkKey } from '../../../shared/model/open-network.ts';
+import { findNeededPrivilege, type RecipeNeed } from '../../../shared/model/recipe-need.ts';
+import { usesVirtualMachines, type LabRequest } from '../../../shared/model/request.ts';
+import { grantsSysAdmin } from '../../engines/docker/needs.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { isOwnedByUser } from '../../engines/owner.ts';
-import type { NodeSpec } from '../../engines/specs.ts';
 import { isVirtualMachine } from '../recipes/virtual-machine.ts';
 import type { RecipeNetworks } from '../recipes/catalogue.ts';
 import { parseRequestLabel } from '../labs/read-lab-request.ts';
@@ -15,10 +16,10 @@ import { LayerApprovals } from '../layers/layer-approvals.ts';
 type ApprovalDeps = Pick<RunsDeps, 'recipes' | 'needConsents'>;
 
 /**
- * Checks that the user has approved a recipe folder or a layer before any of its code runs, and has allowed the
- * `needToAllow` of a built-in recipe. Every run passes its steps through here before it executes them. Only steps that
- * create nodes are checked. Their approval also covers building the image, and all other steps run inside nodes that
- * already exist.
+ * The gate that every run passes with its steps before it executes them. It checks that the user has approved a recipe
+ * folder or a layer before any of its code runs, and has consented to each privilege beyond the lab: SYS_ADMIN in a
+ * built-in recipe, and an open network in any. It goes by what the steps create, whichever setting, file or snapshot
+ * has asked for that. A node's approval also covers building its image, and all other steps run inside existing nodes.
  * @throws LabError 'input/unapproved'
  */
 export async function assertStepsApproved(
@@ -39,8 +40,15 @@ export async function assertStepsApproved(
     const request = parseRequestLabel(node.labels);
     if (request === null) continue;
     // Only recipe folders have a version.
-    if (request.recipeVersion === undefined) await assertNeedAllowed(deps, request, node, listNetworks);
-    else await deps.recipes.folders?.assertApproved(request, [node], await listNetworks());
+    if (request.recipeVersion !== undefined)
+      await deps.recipes.folders?.assertApproved(request, [node], await listNetworks());
+    else if (!isVirtualMachine(request, node))
+      for (const need of node.needs.filter(grantsSysAdmin)) await assertNeedAllowed(deps, request, need, listNetworks);
+  }
+  for (const { internal: isClosed, labels } of plannedNetworks) {
+    const request = isClosed ? null : parseRequestLabel(labels);
+    if (request !== null && !usesVirtualMachines(request))
+      await assertNeedAllowed(deps, request, openNetworkKey, listNetworks);
   }
   // Reading a layer looks at all of its files, so each is checked once.
   const requests = nodes.flatMap(({ labels }) => parseRequestLabel(labels) ?? []);
@@ -57,27 +65,37 @@ export function assertLayerApproved({ recipes }: Pick<RunsDeps, 'recipes'>, laye
   (recipes.layers ?? new LayerApprovals({ list: () => [], add: () => Promise.resolve() })).assertApproved(layer);
 }
 
-/** Refuses a container that gets the `needToAllow` of its built-in recipe, unless the user has allowed that. */
+/** Refuses a privilege beyond the lab, unless the user has allowed it. */
 async function assertNeedAllowed(
   { recipes, needConsents }: ApprovalDeps,
   request: LabRequest,
-  node: NodeSpec,
+  need: string,
   listNetworks: () => Promise<RecipeNetworks>,
 ): Promise<void> {
   const recipe = recipes.get(request.recipe);
-  const need = recipe?.needToAllow;
-  if (recipe === undefined || need === undefined || !node.needs.includes(need) || isVirtualMachine(request, node))
-    return;
-  const needToAllow = { recipe: request.recipe, need };
+  // Where only some labs of a recipe have the privilege, a remembered consent would let the next file take it unseen.
+  const scope = recipe?.needToAllow === need ? {} : { lab: request.name };
+  const needToAllow = { recipe: request.recipe, need, ...scope };
   if ((await needConsents?.isAllowed(needToAllow)) === true) return;
   // In the user's own lab, the consent to the deploy holds for as long as the lab or one of its snapshots exists.
   const isOwnLab = (await listNetworks()).some(
     ({ labels }) => isOwnedByUser(labels) && parseRequestLabel(labels)?.recipe === request.recipe,
   );
-  if (isOwnLab) return;
-  const risk = `${request.recipe} needs the privilege "${need}", with which root in a node can take over this machine.`;
-  throw new LabError('input/unapproved', [risk, ...describeHostPrivileges(recipe.info)].join(' '), {
-    fix: `Nothing was created. To agree, add \`--allow ${need}\`. A lab on virtual machines (\`--on vm\`) does not need it.`,
+  if (!isOwnLab) throw createNeedRefusal(needToAllow, findNeededPrivilege(recipe?.info, need)?.text);
+}
+
+/** Builds the error for a privilege that the user has not allowed. @param description what the nodes would get */
+export function createNeedRefusal(needToAllow: RecipeNeed, description = 'SYS_ADMIN'): LabError {
+  const { recipe, need } = needToAllow;
+  const [risk, alternative] =
+    need === openNetworkKey
+      ? ['an open network', '']
+      : [
+          `the privilege "${need}", with which root in a node can take over this machine`,
+          ' A lab on virtual machines (`--on vm`) does not need it.',
+        ];
+  return new LabError('input/unapproved', `This lab of ${recipe} needs ${risk}. ${description}.`, {
+    fix: `Nothing was created. To agree in advance, add \`--allow ${need}\`.${alternative}`,
     needToAllow,
   });
 }

@@ -4,7 +4,7 @@ import type { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { NodeWorkStore } from '../labs/node-work-store.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
-import type { NeedConsents } from './need-consents.ts';
+import type { ConsentSource } from './need-consents.ts';
 import type { OpenChanges } from './recovery/open-changes.ts';
 
 /** The backend services needed to plan and execute a run (a sequence of steps that changes a lab). */
@@ -14,8 +14,8 @@ export interface RunsDeps {
   readonly labs: Pick<Labs, 'requireResources' | 'inspect' | 'keepObserving' | 'waitFor' | 'setRun' | 'recordEvent'>;
   readonly images: Pick<Images, 'tag' | 'ensure'>;
   readonly recipes: Catalogue;
-  /** The needs of built-in recipes that the user has allowed. If it is absent, none are. */
-  readonly needConsents?: Pick<NeedConsents, 'isAllowed'>;
+  /** The privileges beyond a lab that the user has allowed. If it is absent, none are. */
+  readonly needConsents?: ConsentSource;
   /**
    * The store of multi-step changes in progress. If it is absent, `quorate finish` cannot detect an interrupted change.
    */

@@ -148,10 +148,13 @@ export class LiveRuns {
       const deps = { ...this.deps, engine: await (newLabEngine ?? this.deps.engine.getForLab(lab)) };
       unlock = await this.#acquireLock(deps, lab, ignoresLock);
       const plan = await preparePlan(new RunPlanner(deps, this.subnets), deps);
-      const assertApproved = (steps: readonly Step[]) => assertStepsApproved(deps, steps, () => deps.engine.list(lab));
+      const listResources = () => deps.engine.list(lab);
       // The run checks the user's approval too, but checking it here first means that a refusal leaves no failed run
       // behind.
-      await assertApproved(plan.steps);
+      await assertStepsApproved(deps, plan.steps, listResources);
+      const needConsents = deps.needConsents?.takeForRun?.(lab);
+      const approvalDeps = { ...deps, ...(needConsents && { needConsents }) };
+      const assertApproved = (steps: readonly Step[]) => assertStepsApproved(approvalDeps, steps, listResources);
       // Once another run changes the lab, an earlier failed run cannot safely be retried or undone. So end its wait for
       // a decision, and keep what it has created.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();

@@ -8,8 +8,19 @@ const fileSchema = v.looseObject({ allowed: v.array(v.looseObject({ recipe: v.st
 
 const isSameNeed = (a: RecipeNeed, b: RecipeNeed): boolean => a.recipe === b.recipe && a.need === b.need;
 
-/** The needs of built-in recipes (`Recipe.needToAllow`) that the user has allowed. */
-export class NeedConsents {
+/** How long the consent for one lab waits for its run, which the app requests right after the answer. */
+const labConsentMs = 60_000;
+
+/** What a run needs of {@link NeedConsents}. */
+export interface ConsentSource {
+  isAllowed(need: RecipeNeed): Promise<boolean>;
+  /** Uses up the consents for one lab, so that no later lab of that name has them. Only the result still does. */
+  takeForRun?(lab: string): ConsentSource;
+}
+
+/** The privileges beyond a lab that the user has allowed. */
+export class NeedConsents implements ConsentSource {
+  #labConsents: readonly (RecipeNeed & { readonly expiresAt: number })[] = [];
   #allowedInMemory: readonly RecipeNeed[] = [];
 
   /**
@@ -20,13 +31,28 @@ export class NeedConsents {
 
   /** Whether the user has allowed a need. A file that cannot be read allows nothing. */
   async isAllowed(need: RecipeNeed): Promise<boolean> {
+    if (this.#listLabConsents(need.lab).some((one) => isSameNeed(one, need))) return true;
     const content =
       this.file === null ? { allowed: this.#allowedInMemory } : await this.file.readJson().catch(() => undefined);
     return v.is(fileSchema, content) && content.allowed.some((one) => isSameNeed(one, need));
   }
 
+  takeForRun(lab: string): ConsentSource {
+    const taken = this.#listLabConsents(lab);
+    this.#labConsents = this.#labConsents.filter((one) => one.lab !== lab && one.expiresAt > Date.now());
+    return { isAllowed: async (need) => taken.some((one) => isSameNeed(one, need)) || this.isAllowed(need) };
+  }
+
+  #listLabConsents(lab: string | undefined): readonly RecipeNeed[] {
+    return this.#labConsents.filter((one) => one.lab === lab && one.expiresAt > Date.now());
+  }
+
   /** Allows a need, or withdraws that. @throws LabError 'input/invalid' if the file cannot be written */
   async setAllowed(need: RecipeNeed, isAllowed: boolean): Promise<void> {
+    if (need.lab !== undefined && isAllowed) {
+      this.#labConsents = [...this.#labConsents, { ...need, expiresAt: Date.now() + labConsentMs }];
+      return;
+    }
     const { file } = this;
     const change = (allowed: readonly RecipeNeed[]): readonly RecipeNeed[] => [
       ...allowed.filter((one) => !isSameNeed(one, need)),
@@ -56,4 +82,4 @@ export class NeedConsents {
 }
 
 /** Stands in for the user's consents where they are not to be checked. */
-export const everyNeedAllowed: Pick<NeedConsents, 'isAllowed'> = { isAllowed: () => Promise.resolve(true) };
+export const everyNeedAllowed: ConsentSource = { isAllowed: () => Promise.resolve(true) };

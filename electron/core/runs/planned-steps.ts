@@ -75,6 +75,7 @@ export class PlannedSteps {
    * @throws LabError of the failed step, or 'cancelled'
    */
   async appendAndRun(steps: readonly Step[], signal: AbortSignal): Promise<void> {
+    await this.deps.assertApproved?.(steps);
     const firstStepIndex = this.record.steps.length;
     this.record.append(steps);
     try {

@@ -65,7 +65,7 @@ import { planRestOfMove, refuseDuringMove } from './rollout/finish-move.ts';
 export class Runs extends LiveRuns {
   /**
    * Validates a deploy request and its plan, and fills in the defaults, without creating anything.
-   * @param isBeforeConsent accepts a layer, or the need of a built-in recipe, that the user has not allowed yet
+   * @param isBeforeConsent accepts a layer, or a privilege, that the user has not allowed yet
    * @throws LabError 'input/*' | 'engine/*'
    */
   async validateDeploy(input: RequestInput, isBeforeConsent = false): Promise<LabRequest> {

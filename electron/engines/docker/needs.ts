@@ -139,6 +139,9 @@ export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: strin
 export const needsExplicitRootUser = (needs: readonly NodeCapability[], cli: string): boolean =>
   cli === 'podman' && mergeGrants(needs).capabilities.includes('SETGID');
 
+/** Whether a need grants SYS_ADMIN, with which root in a container can take over the host. */
+export const grantsSysAdmin = (need: NodeCapability): boolean => grants[need].capabilities.includes('SYS_ADMIN');
+
 /** Whether a node with these needs runs with the engine's AppArmor profile, if the engine has one. */
 export const isConfinedByAppArmor = (needs: readonly NodeCapability[]): boolean =>
   needs.every((need) => grants[need].disablesAppArmor !== true);

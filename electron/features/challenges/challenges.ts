@@ -119,12 +119,14 @@ export class Challenges {
   }: ChallengeInput): Promise<StartedChallenge> {
     const { client, recipes, records, results } = this.dependencies;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
-    const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
+    const labRecipe = getLabRecipe(recipes, { recipe, recipeVersion });
+    const challengeRecipe = findChallengeRecipe(recipes, labRecipe);
     const { level, seed, tasks } = chooseChallenge(
       recipe,
       challengeRecipe?.troubles ?? [],
       { level: requestedLevel, seed: requestedSeed },
       this.#listSolvedTaskKeys(recipe),
+      labRecipe.info.privileges,
     );
     // `challengeRecipe` is null if the recipe has no test client, without which a repair cannot be judged.
     if (challengeRecipe === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);

@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import { challengeLevels, type ChallengeLevel } from '../../../shared/model/challenge.ts';
+import type { Privilege } from '../../../shared/model/recipe.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 
@@ -80,6 +81,7 @@ export interface ChosenChallenge {
 /**
  * Chooses a challenge by level and seed. Without a seed, it picks a random one.
  * @param solvedTaskKeys the results of {@link getTaskKey} for solved tasks, which a random choice avoids
+ * @param privileges of the recipe. A random choice comes last to the tasks whose lab needs the user's consent
  * @throws LabError 'input/invalid' if the recipe has no task of that level
  */
 export function chooseChallenge(
@@ -87,12 +89,13 @@ export function chooseChallenge(
   troubles: readonly Trouble[],
   requested: { readonly level?: ChallengeLevel | undefined; readonly seed?: number | undefined },
   solvedTaskKeys: ReadonlySet<string>,
+  privileges: readonly Privilege[] = [],
 ): ChosenChallenge {
   const tasksByLevel = listChallengeTasks(troubles);
   const offeredLevels = challengeLevels.filter((candidate) => tasksByLevel[candidate].length > 0);
   const level = requested.level ?? offeredLevels[0] ?? 'easy';
   const levelTasks = tasksByLevel[level];
-  const seed = requested.seed ?? pickRandomSeed(levelTasks, solvedTaskKeys);
+  const seed = requested.seed ?? pickRandomSeed(levelTasks, solvedTaskKeys, privileges);
   // Rotate the list so that the seed's task comes first.
   const [chosenTask, ...otherTasks] = [
     ...levelTasks.slice(seed % levelTasks.length),
@@ -113,12 +116,16 @@ export function chooseChallenge(
   });
 }
 
-/** Returns a seed for a random task, preferring the unsolved ones. */
-function pickRandomSeed(tasks: readonly ChallengeTask[], solvedTaskKeys: ReadonlySet<string>): number {
-  const unsolvedIndices = [...tasks.entries()].flatMap(([index, task]) =>
-    solvedTaskKeys.has(getTaskKey(task)) ? [] : index,
-  );
-  const candidateIndices = unsolvedIndices.length > 0 ? unsolvedIndices : [...tasks.keys()];
+/** Returns a seed for a random task, preferring the unsolved ones, and among them those that need no consent. */
+function pickRandomSeed(
+  tasks: readonly ChallengeTask[],
+  solvedTaskKeys: ReadonlySet<string>,
+  privileges: readonly Privilege[],
+): number {
+  const needsConsent = ([{ settings = {} }]: ChallengeTask) =>
+    privileges.some(({ need, with: key }) => need !== undefined && key !== undefined && settings[key] === true);
+  const ranks = tasks.map((task) => (solvedTaskKeys.has(getTaskKey(task)) ? 2 : 0) + (needsConsent(task) ? 1 : 0));
+  const candidateIndices = [...tasks.keys()].filter((index) => ranks[index] === Math.min(...ranks));
   // A seed selects the task at `seed % tasks.length`. Add a random multiple of that length, so that the seed does not
   // tell a returning learner which challenge it is.
   const taskIndex = candidateIndices[randomInt(Math.max(1, candidateIndices.length))] ?? 0;

@@ -66,6 +66,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     {
       text: 'SYS_ADMIN, loop devices, writable /proc/sys/net, no seccomp filter and no AppArmor profile: run instances inside the nodes',
       overHost: true,
+      need: 'containers',
     },
   ],
   canResize: true,

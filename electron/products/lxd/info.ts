@@ -150,6 +150,7 @@ function listPrivileges({ title }: LxdDialect): readonly Privilege[] {
       overHost: true,
       // Only granted if this setting is on.
       with: 'instances',
+      need: 'containers',
     },
   ];
 }

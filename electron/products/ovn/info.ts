@@ -96,6 +96,7 @@ export const openVswitchPrivileges: readonly Privilege[] = [
     text: 'SYS_ADMIN, writable /proc/sys/net, no AppArmor profile: anyone who is root in such a node can take over this machine',
     overHost: true,
     with: namespacesParameter.key,
+    need: 'namespaces',
   },
 ];
 

@@ -202,8 +202,6 @@ export const homeWords = {
     privileges: 'Container privileges',
     privilegesIfTurnedOn: 'If turned on, the containers also get:',
     privilegesGranted: 'The containers also get:',
-    asksForOpenNetwork: 'This lab asks for an open network',
-    allowOpenNetwork: 'Allow that. Otherwise the network stays closed.',
     deployNamedLab: (name: string) => `Deploy ${name}`,
   },
 

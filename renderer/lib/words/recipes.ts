@@ -14,6 +14,10 @@ export const recipeWords = {
   needConsent: {
     question: (title: string) => `Give ${title} rights over this machine?`,
     risk: 'Its nodes need a privilege with which root in a node can take over this machine. Run only software that you trust in them.',
+    networkQuestion: (lab: string) => `Open the network of ${lab}?`,
+    networkRisk: 'Programs in its nodes could send its data elsewhere, and reach the servers that its data names.',
+    packages: 'A closed lab can have Debian’s packages too. Name them under Packages in its options.',
+    oneLab: 'This holds only for this lab, with its later members and its snapshots.',
     privilege: 'Privilege',
     alternative: 'Alternative',
     virtualMachines: 'Virtual machines do not need it. Choose them in the options of the recipe.',

@@ -23,7 +23,7 @@ export const labCalls = {
   /** Validates a deploy request and fills in its defaults. Creates nothing. */
   'lab.check': v.strictObject({
     ...requestInput.entries,
-    /** Accepts a built-in recipe whose need is not allowed yet, for a form that asks when it is submitted. */
+    /** Accepts a layer or a privilege that is not allowed yet, for a form that asks when it is submitted. */
     beforeConsent: v.optional(v.boolean()),
   }),
   'lab.deploy': requestInput,

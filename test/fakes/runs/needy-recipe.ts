@@ -25,7 +25,7 @@ export function createNeedyRecipes(recipe: Recipe = toyRecipe): ReadonlyMap<stri
   const needyRecipe: Recipe = {
     ...recipe,
     needToAllow: 'containers',
-    info: { ...recipe.info, privileges: [{ text: 'SYS_ADMIN: run instances', overHost: true }] },
+    info: { ...recipe.info, privileges: [{ text: 'SYS_ADMIN: run instances', overHost: true, need: 'containers' }] },
     planDeploy: (lab) => withNeeds(recipe.planDeploy(lab)),
     planAddMember: (lab) => withNeeds(recipe.planAddMember(lab)),
     // A whole backend observes its labs and reads the folders of their images, which the toy recipe does not allow for.

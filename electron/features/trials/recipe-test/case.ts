@@ -1,3 +1,4 @@
+import type { Setting } from '../../../../shared/model/request.ts';
 import type { RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
 import type { RecipeUnderTest } from '../scripted/recipe-under-test.ts';
 import type { WriteLoss } from '../scripted/canary-client.ts';
@@ -38,6 +39,8 @@ export interface RecipeTestCase<R extends RecipeUnderTest = RecipeUnderTest> {
   readonly title: string;
   /** Set if the case is part of a quick run. */
   readonly isInQuickRun?: true;
+  /** The settings that its lab gets in addition, which can need the user's consent. */
+  readonly settings?: Readonly<Record<string, Setting>> | undefined;
   /** Runs the case. @throws LabError if a step of the recipe fails, which fails the case; 'cancelled', 'engine/*' */
   readonly run: (context: CaseContext<R>) => Promise<void>;
 }

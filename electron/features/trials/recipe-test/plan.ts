@@ -16,6 +16,7 @@ import type { RecipeTroubles } from '../../../core/recipes/troubles/trouble.ts';
 import { healthyVariantCases } from './cases/variants.ts';
 import { troubleCases } from './cases/troubles.ts';
 import type { RecipeUnderTest } from '../scripted/recipe-under-test.ts';
+import { getLabSizeAndSettings, type LabShape } from '../scripted/lab-shape.ts';
 import { toRecipe } from '../../../core/recipe-folders/to-recipe.ts';
 import { operationCases } from './cases/operations.ts';
 
@@ -47,6 +48,13 @@ export const listPlanCases = ({ basicCases, sequences }: Omit<TestPlan, 'scope'>
   ...basicCases,
   ...sequences.flatMap(({ cases }) => cases),
 ];
+
+/** Lists a lab for each set of settings that the cases of a plan name, and the default lab. */
+export function listLabShapes(recipe: RecipeUnderTest, plan: TestPlan): readonly LabShape[] {
+  const allSettings = [{}, ...listPlanCases(plan).flatMap(({ settings }) => settings ?? [])];
+  const shapes = allSettings.map((settings) => getLabSizeAndSettings(recipe, null, settings));
+  return [...new Map(shapes.map((shape) => [JSON.stringify(shape), shape])).values()];
+}
 
 /** Plans the test of a recipe folder. @throws LabError 'input/unknown' if `only` names no case */
 export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper, selection: CaseSelection): TestPlan {

@@ -23,6 +23,7 @@ export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestC
   troubles.map((trouble) => ({
     id: `troubles/${trouble.name}`,
     title: trouble.title,
+    settings: trouble.settings,
     run: (context) => tryTrouble(context, trouble),
   }));
 
