@@ -42,6 +42,7 @@ export type ErrorReason =
   | 'loses-data' // the guard has refused it, and `force` would accept the loss
   | 'open-password-file' // the client ignores its password, since others can read it
   | 'no-password' // the client has no password to log in with
+  | 'lab-replaced' // the lab was destroyed, and another one has its name
   | 'empty-file' // a user's file is empty
   | 'no-machines'; // the lab needs virtual machines, and would not get them
 

@@ -7,6 +7,8 @@ import { noZone } from '../../shared/model/zone-layout.ts';
  */
 export const labelKeys = {
   lab: 'io.quorate.lab',
+  /** On a network: what tells the lab from others that had or will have its name; see `lab-id.ts`. */
+  labId: 'io.quorate.lab-id',
   recipe: 'io.quorate.recipe',
   node: 'io.quorate.node',
   /**

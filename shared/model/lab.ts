@@ -55,6 +55,8 @@ export interface RecoveringNode {
 export interface LabView {
   /** Name of the lab. */
   readonly name: string;
+  /** Differs between labs that have had the same name. Missing while the lab has no network. */
+  readonly labId?: string;
   readonly request: LabRequest;
   /** E.g. `OVN on Raft`. */
   readonly recipeTitle: string;
@@ -143,6 +145,8 @@ export interface PastView {
 /** A lab in a list. */
 export interface LabSummary {
   readonly name: string;
+  /** See {@link LabView.labId}. */
+  readonly labId?: string;
   readonly recipe: string;
   readonly recipeTitle: string;
   readonly createdAt: Millis | null;

@@ -219,7 +219,7 @@ for (const [names, title] of [
       labs: names.map((name) => lab(name, ['running', 'running', 'running'])),
       runs: [run('done', ['done', 'done'], { endedAt: 3000 })],
       view: labView({ name: 'a', nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 } }),
-      calls: { 'lab.deploy': () => Promise.resolve({ lab: 'a', runId: 'run-1' }) },
+      calls: { 'lab.deploy': () => Promise.resolve({ lab: 'a', labId: 'a-1', runId: 'run-1' }) },
     });
     await page.getByRole('button', { name: 'Deploy OVN on Raft', exact: true }).click();
     await expect(page.getByRole('button', { name: 'Break', exact: true })).toBeVisible();

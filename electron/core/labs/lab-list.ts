@@ -1,6 +1,7 @@
 import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
+import { toLabIdField } from '../../engines/lab-id.ts';
 import { readLabOwner } from '../../engines/owner.ts';
 import {
   getAuxiliaryFields,
@@ -43,6 +44,7 @@ export function buildLabSummary(
   const engineWarning = runId === null ? findEngineInterruption(listing) : null;
   return {
     name,
+    ...toLabIdField(listing),
     recipe: request.recipe,
     recipeTitle: recipe?.info.title ?? request.recipe,
     createdAt: getLabCreationTime(listing),

@@ -9,6 +9,7 @@ import { FormerMembers } from './former-members.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
 import type { LabObserverDependencies, LabObservers } from './lab-observers.ts';
 import type { LabResources } from './lab-resources.ts';
+import { toLabIdField } from '../../engines/lab-id.ts';
 import { buildLabView } from './lab-view.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
@@ -92,7 +93,7 @@ export class LabViewBuilder {
     const { resources } = this;
     const { listing, nodes, links, request, recipe } = resources;
     const networks = recipe?.networks(request) ?? [];
-    const plainView = buildLabView({
+    const labView = buildLabView({
       lab,
       resources: { ...listing, nodes },
       request,
@@ -109,6 +110,7 @@ export class LabViewBuilder {
       exitTracker,
       now: now(),
     });
+    const plainView = { ...labView, ...toLabIdField(listing) };
     observers?.followView(plainView);
     const context = {
       resources,

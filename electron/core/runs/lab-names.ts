@@ -40,6 +40,37 @@ export async function listTakenLabNames(
   return [...existingNames, ...new Set(destroyedNames)];
 }
 
+/** The error of a deploy whose name another process has taken since the names were listed. */
+export class NameTakenError extends LabError {
+  constructor(readonly lab: string) {
+    super('input/taken', `Another Quorate process has just taken the name ${lab}.`, {
+      field: 'name',
+      fix: 'Use another name',
+    });
+  }
+}
+
+/**
+ * Calls `startDeploy` with the names that a new lab cannot use. Unless a name was requested, it is called again each
+ * time that another process has been faster to take the name that it chose.
+ * @throws LabError of {@link listTakenLabNames} or `startDeploy`
+ */
+export async function withFreeLabName<T>(
+  engine: Parameters<typeof listTakenLabNames>[0],
+  requestedName: string | undefined,
+  startDeploy: (takenNames: readonly string[]) => Promise<T>,
+): Promise<T> {
+  const takenNames = [...(await listTakenLabNames(engine, requestedName))];
+  for (;;) {
+    try {
+      return await startDeploy(takenNames);
+    } catch (error) {
+      if (requestedName !== undefined || !(error instanceof NameTakenError)) throw error;
+      takenNames.push(error.lab);
+    }
+  }
+}
+
 /** Throws the error for an incomplete listing. @param unlistedParts describes what could not be listed */
 function throwIncompleteListing({ state, message, fix }: EngineHealth, unlistedParts: readonly string[]): never {
   const reason = state === 'ready' ? 'The engine is running, but could not list its labs.' : message;

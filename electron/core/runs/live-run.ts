@@ -10,6 +10,7 @@ import {
   type RunView,
 } from '../../../shared/model/run.ts';
 import { deferred } from '../../lib/deferred.ts';
+import { isLabReplacedError } from '../labs/lab-binding.ts';
 import { ExecutionRecord } from '../steps/execution-record.ts';
 import { undoExecution } from '../steps/execute.ts';
 import { compareInventories, takeInventory, type LabInventory } from './lab-inventory.ts';
@@ -219,7 +220,8 @@ export class LiveRun {
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
     } catch (thrown) {
-      this.#error = asLabError(thrown);
+      // If another lab has the name, nothing of a deploy is left to undo.
+      this.#error = this.kind === 'deploy' && isLabReplacedError(thrown) ? null : asLabError(thrown);
     }
     this.#end(this.#error === null ? 'undone' : 'failed');
   }
@@ -252,6 +254,8 @@ export class LiveRun {
    * cause.
    */
   async #addCause(error: LabError): Promise<LabError> {
+    // The warnings would be those of the other lab.
+    if (isLabReplacedError(error)) return error;
     const outerCause = await this.plan.findOuterCause?.(error);
     if (outerCause) return outerCause;
     const { getWarnings } = this.deps;

@@ -2,9 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunKind, RunView } from '../../../shared/model/run.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
+import { fetchLabId } from '../../engines/lab-id.ts';
+import { LabBinding } from '../labs/lab-binding.ts';
+import { bindDeps } from './bind-deps.ts';
 import type { RunsDeps } from './deps.ts';
 import { observeDuringRun } from './observe-during-run.ts';
 import { lockedLabError, isLabLocked, type LockLab } from './lab-lock.ts';
+import { NameTakenError } from './lab-names.ts';
 import { LiveRun, type LiveRunDependencies } from './live-run.ts';
 import { RunPlanner } from './plans.ts';
 import type { RunPlan } from './run-plan.ts';
@@ -55,12 +59,25 @@ export interface LiveRunsDependencies extends Omit<RunsDeps, 'engine'> {
   readonly listWarnings?: LiveRunDependencies['getWarnings'];
 }
 
+/** How a run finds and locks its lab. */
+interface StartOptions {
+  /** The engine of a new lab. By default, the engine that already hosts the lab. */
+  readonly engine?: Promise<Engine>;
+  /** Starts the run even while another process holds the lab's lock, because a destroy must always work. */
+  readonly ignoresLock?: true;
+  /** The id of the lab that the run deploys. Its name is reserved until the run ends. */
+  readonly newLabId?: string;
+  /** With `newLabId`: the run may also act on the lab that has the name when it starts. */
+  readonly replacesLab?: boolean;
+}
+
 /**
  * The registry of this backend's runs. It allows one active run per lab, and lets callers watch, cancel, retry and undo
  * runs by id.
  */
 export class LiveRuns {
   readonly #runs = new Map<string, LiveRun>();
+  readonly #bindings = new WeakMap<LiveRun, LabBinding>();
   readonly #labsBeingPlanned = new Set<string>();
   readonly #listeners = new Set<(runs: readonly RunView[]) => void>();
   protected readonly subnets: SubnetChoice;
@@ -129,24 +146,26 @@ export class LiveRuns {
 
   /**
    * Locks the lab, creates a plan and starts a run for it. If planning fails, no run is created.
-   * @param options.engine the engine of a new lab. By default, the engine that already hosts the lab
-   * @param options.ignoresLock starts the run even while another process holds the lab's lock. A destroy must always
-   *   work. A deploy needs no lock, because the engine itself refuses a second lab with the same name
+   * The run is bound to that lab, also when it is retried or undone.
    * @returns the id of the run
-   * @throws LabError 'lab/busy'
+   * @throws LabError 'lab/busy'; 'input/taken' if another process has been faster to take the name of a new lab
    */
   protected async startRun(
     lab: string,
     preparePlan: PreparePlan,
-    { engine: newLabEngine, ignoresLock }: { engine?: Promise<Engine>; ignoresLock?: true } = {},
+    { engine: newLabEngine, ignoresLock, newLabId, replacesLab = false }: StartOptions = {},
   ): Promise<string> {
     this.refuseBusy(lab);
     this.#labsBeingPlanned.add(lab);
     const endPlanning = this.deps.onPlanning?.(lab);
     let unlock = () => {};
     try {
-      const deps = { ...this.deps, engine: await (newLabEngine ?? this.deps.engine.getForLab(lab)) };
-      unlock = await this.#acquireLock(deps, lab, ignoresLock);
+      const needsFreeName = newLabId !== undefined && !replacesLab;
+      const binding = new LabBinding(lab, needsFreeName ? newLabId : null);
+      binding.isAwaitingLab = needsFreeName;
+      const labEngine = await (newLabEngine ?? this.deps.engine.getForLab(lab));
+      const deps = bindDeps({ ...this.deps, engine: labEngine }, binding, newLabId);
+      unlock = await (needsFreeName ? this.#reserveName(labEngine, lab) : this.#acquireLock(deps, lab, ignoresLock));
       const plan = await preparePlan(new RunPlanner(deps, this.subnets), deps);
       const listResources = () => deps.engine.list(lab);
       // The run checks the user's approval too, but checking it here first means that a refusal leaves no failed run
@@ -158,7 +177,7 @@ export class LiveRuns {
       // Once another run changes the lab, an earlier failed run cannot safely be retried or undone. So end its wait for
       // a decision, and keep what it has created.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
-      const { engine, images, labs, listWarnings } = deps;
+      const { engine, images, labs } = deps;
       const recordEvent = labs.recordEvent.bind(labs);
       const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, {
         engine,
@@ -166,9 +185,10 @@ export class LiveRuns {
         labs,
         recordEvent,
         assertApproved,
-        getWarnings: listWarnings,
+        getWarnings: this.deps.listWarnings,
       });
       this.#runs.set(run.id, run);
+      this.#bindings.set(run, binding);
       this.#dropOldRuns();
       run.watch(() => this.#notifyWatchers());
       this.deps.onRun?.(run);
@@ -180,6 +200,20 @@ export class LiveRuns {
     } finally {
       this.#labsBeingPlanned.delete(lab);
       endPlanning?.();
+    }
+  }
+
+  /** Locks a name that no lab has. @returns a function that releases it @throws LabError 'input/taken' */
+  async #reserveName(engine: Engine, lab: string): Promise<() => void> {
+    const unlock = await this.deps.lockLab?.(engine, lab, { isNew: true });
+    if (unlock === null) throw new NameTakenError(lab);
+    try {
+      // A whole deploy may have run since the caller listed the names.
+      if ((await fetchLabId(engine, lab)) !== null) throw new NameTakenError(lab);
+      return unlock ?? (() => {});
+    } catch (error) {
+      unlock?.();
+      throw error;
     }
   }
 
@@ -217,9 +251,19 @@ export class LiveRuns {
     }
   }
 
-  /** Returns the run dependencies with the engine that hosts this lab. */
-  async getLabDeps(lab: string): Promise<RunsDeps> {
-    return { ...this.deps, engine: await this.deps.engine.getForLab(lab) };
+  /** Returns the run dependencies with the engine that hosts this lab. They stay with the first lab that they see. */
+  async getLabDeps(lab: string, binding = new LabBinding(lab)): Promise<RunsDeps> {
+    return bindDeps({ ...this.deps, engine: await this.deps.engine.getForLab(lab) }, binding);
+  }
+
+  /** Whether a run of this backend has created or changed the lab with this id. */
+  hasRunIn(labId: string): boolean {
+    return [...this.#runs.values()].some((run) => this.#bindings.get(run)?.id === labId);
+  }
+
+  /** Checks that the lab of a run still exists, before a later run continues its work. @throws LabError 'input/unknown' */
+  async requireLabOf(run: LiveRun): Promise<void> {
+    await (await this.getLabDeps(run.lab, this.#bindings.get(run))).labs.requireResources(run.lab);
   }
 
   /** Lists the labs that a run is changing, or whose run is being planned. */

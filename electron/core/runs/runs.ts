@@ -1,4 +1,5 @@
 import type { FollowUp, LabRequest, RequestInput } from '../../../shared/model/request.ts';
+import type { StartedDeploy } from '../../../shared/rpc/calls/lab-calls.ts';
 import type { RunPlan } from './run-plan.ts';
 import { formatTakeSnapshotTitle, type Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
@@ -18,7 +19,8 @@ import { planRestore } from './snapshots/restore.ts';
 import { planTakeSnapshot } from './snapshots/take.ts';
 import type { ActionInput } from '../requests/read-actions.ts';
 import { chooseEngine } from './choose-engine.ts';
-import { listTakenLabNames } from './lab-names.ts';
+import { createLabId } from '../../engines/lab-id.ts';
+import { listTakenLabNames, withFreeLabName } from './lab-names.ts';
 import { chooseFreeNodeName } from './free-node.ts';
 import { guardLinks } from './guard-links.ts';
 import { guardNodeReturn, guardStop } from './guard-nodes.ts';
@@ -78,19 +80,19 @@ export class Runs extends LiveRuns {
   }
 
   /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
-  async deploy(input: RequestInput): Promise<{ readonly runId: string; readonly lab: string }> {
-    const takenNames = await listTakenLabNames(this.deps.engine, input.name);
+  deploy(input: RequestInput): Promise<StartedDeploy> {
+    return withFreeLabName(this.deps.engine, input.name, (takenNames) => this.#startDeploy(input, takenNames));
+  }
+
+  async #startDeploy(input: RequestInput, takenNames: readonly string[]): Promise<StartedDeploy> {
     // There must be no await between here and `startRun`, which reserves the name.
     const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
     const preparePlan: PreparePlan = async (planner, deps) =>
       withInitialData(deps, await planner.deploy(request), request);
-    const runId = await this.startRun(lab, preparePlan, {
-      engine: this.#chooseEngine(request),
-      // A deploy needs no lock, because the engine itself refuses a second lab with the same name.
-      ignoresLock: true,
-    });
-    return { runId, lab };
+    const labId = createLabId();
+    const runId = await this.startRun(lab, preparePlan, { engine: this.#chooseEngine(request), newLabId: labId });
+    return { runId, lab, labId };
   }
 
   /**

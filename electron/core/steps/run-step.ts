@@ -189,7 +189,11 @@ async function removeAll(
       execution.engineIdsByNode.delete(node);
       execution.runningNodes.delete(node);
     });
-  else if (step.kind === 'remove-networks') removals = step.networks.map((name) => () => engine.networks.remove(name));
+  else if (step.kind === 'remove-networks')
+    removals = step.networks.map((name) => async () => {
+      await engine.networks.remove(name);
+      execution.networkNames.delete(name);
+    });
   else removals = step.volumes.map((name) => () => engine.volumes.remove(name));
   await waitForAll(removals.map((remove, index) => trackCommand(stepRecord.commands[index], execution, remove)));
 }

@@ -18,9 +18,10 @@ const buildChallengeWarning = (lab: string, symptom: string): Warning => ({
  * @param symptom what the learner is told about the trouble; may be empty
  */
 export function concealLabView(view: LabView, symptom: string): LabView {
-  const { name, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;
+  const { name, labId, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;
   return {
     name,
+    ...(labId && { labId }),
     request,
     recipeTitle,
     createdAt,
@@ -75,9 +76,10 @@ export function concealLabView(view: LabView, symptom: string): LabView {
 
 /** Strips a lab's summary in the list of labs, like {@link concealLabView}. */
 export function concealLabSummary(lab: LabSummary, symptom: string): LabSummary {
-  const { name, recipe, recipeTitle, createdAt, runId, owner, place } = lab;
+  const { name, labId, recipe, recipeTitle, createdAt, runId, owner, place } = lab;
   return {
     name,
+    ...(labId && { labId }),
     recipe,
     recipeTitle,
     createdAt,

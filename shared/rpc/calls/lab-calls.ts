@@ -134,11 +134,18 @@ export const labCalls = {
   }),
 } as const;
 
+/** A deploy that has begun, with the name and the id (`LabView.labId`) of its lab. */
+export interface StartedDeploy {
+  readonly runId: string;
+  readonly lab: string;
+  readonly labId: string;
+}
+
 /** The results of {@link labCalls}. */
 export interface LabOutputs {
   'lab.check': LabRequest;
   /** `warning` is set if the deploy has begun, but a task beside it has failed. */
-  'lab.deploy': { readonly runId: string; readonly lab: string; readonly warning?: string };
+  'lab.deploy': StartedDeploy & { readonly warning?: string };
   'file.check': CheckedFile;
   'labFile.export': ExportedLabFile;
   'labFile.preview': LabFilePreview;

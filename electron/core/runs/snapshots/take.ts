@@ -5,6 +5,7 @@ import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
 import type { EngineCommandLines } from '../../../engines/traits.ts';
+import { readLabId } from '../../../engines/lab-id.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { assertEngineSupports } from '../../../engines/unsupported-features.ts';
 import { getRecordVolumeName, getSavedVolumeName } from '../../../engines/snapshot-names.ts';
@@ -209,12 +210,14 @@ function deriveSpecs({ recipe, ...lab }: LabWithRecipe): {
   const ownerLabels = Object.fromEntries(
     resources.networks.flatMap(({ labels }) => Object.entries(labels)).filter(([key]) => ownerKeys.includes(key)),
   );
-  const withOwner = (network: NetworkSpec) => ({ ...network, labels: { ...network.labels, ...ownerLabels } });
+  const labId = readLabId(resources);
+  const labLabels = { ...ownerLabels, ...(labId !== null && { [labelKeys.labId]: labId }) };
+  const withLabLabels = (network: NetworkSpec) => ({ ...network, labels: { ...network.labels, ...labLabels } });
   const specsByNode = new Map<string, NodeSpec>();
   const networks: NetworkSpec[] = [];
   for (const step of plan) {
     if (step.kind === 'nodes') for (const spec of step.nodes) specsByNode.set(spec.node, spec);
-    if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
+    if (step.kind === 'networks') networks.push(...step.networks.map(withLabLabels));
   }
   return { specsByNode, networks };
 }
