@@ -43,6 +43,7 @@ export type ErrorReason =
   | 'open-password-file' // the client ignores its password, since others can read it
   | 'no-password' // the client has no password to log in with
   | 'lab-replaced' // the lab was destroyed, and another one has its name
+  | 'old-lab-remains' // the new lab of a replacement works, but the old one could not be deleted
   | 'empty-file' // a user's file is empty
   | 'no-machines'; // the lab needs virtual machines, and would not get them
 

@@ -139,13 +139,14 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'lab.recipe': ({ lab }) => recipeCards.getLabRecipe(lab),
       ...createImageCalls(images, targets, deps.engine),
       // Validates a deploy with the engine. If that fails, it also validates without one, to report all invalid values.
-      'lab.check': ({ beforeConsent, ...input }) =>
+      'lab.check': ({ beforeConsent, replace, ...input }) =>
         validateWithFallback(
-          () => runs.validateDeploy(input, beforeConsent),
+          () => runs.validateDeploy(input, beforeConsent, replace),
           () => requireValidRequest(input),
         ),
-      'lab.deploy': async (input) => {
-        const startedRun = await runs.deploy(requireValidRequest(input));
+      'lab.setAside': (input) => runs.setAside(input),
+      'lab.deploy': async ({ replace, ...input }) => {
+        const startedRun = await runs.deploy(requireValidRequest(input), replace);
         // Discard the capture and the Keep writing state of any earlier lab with this name.
         await captures.discard(startedRun.lab);
         deps.keepWriting.clearView(startedRun.lab);

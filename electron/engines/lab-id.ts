@@ -11,6 +11,9 @@ const derivedIdPrefix = 'network-';
 /** Creates the id of a new lab. */
 export const createLabId = (): string => randomUUID();
 
+/** Creates an id for a lab of an earlier release that is restored, so that its records without an id stay its own. */
+export const createRestoredLabId = (): string => `${derivedIdPrefix}${randomUUID()}`;
+
 /**
  * Returns a lab's id, or null if it has no network. A lab from an earlier release or from `quorate script` has no such
  * label, so its id is derived from the engine's id of its first network.

@@ -51,3 +51,6 @@ export function parseSnapshotStep(name: string): number | null {
   const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
   return step === undefined ? null : Number(step);
 }
+
+/** How the name of the snapshot begins in which `deploy --replace` keeps the old lab. */
+export const setAsidePrefix = 'before-replace';

@@ -14,7 +14,8 @@ test('a lab file gets each privilege only after the user has allowed it for that
     'recipe.list': () => Promise.resolve(realRecipes),
     'file.check': () => Promise.resolve({ kind: 'lab file' as const, problems: [], notes: [], lab }),
     'recipe.allow': (need: RecipeNeed) => Promise.resolve(void allowed.push(need)),
-    'lab.deploy': () => Promise.reject(new LabError('input/unapproved', 'No.', { needToAllow: needs[allowed.length] })),
+    'lab.deploy': () =>
+      Promise.reject(new LabError('input/unapproved', 'No.', { needToAllow: needs[allowed.length]! })),
   };
   await show({ labs, calls });
   await chooseFile('lab.yaml')(page);

@@ -7,6 +7,7 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import { toReleasedVerb } from '../../core/public-json/computed-keys.ts';
 import { isNodeDisconnected, readRequestOrGuess } from '../../core/labs/lab-view.ts';
 import { requireConsent, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
+import { setAsidePrefix } from '../../../shared/model/snapshot.ts';
 import { followRun } from './follow-run.ts';
 import { fetchLabSummaries } from './labs.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
@@ -191,7 +192,9 @@ export async function runFinishCommand(
   const { runId } = await withApproval(cli, options, () =>
     cli.client.call('lab.finish', { lab, form: options.form, ...fromField }),
   );
-  const { kind } = await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: true });
+  const { kind, snapshot } = await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: true });
+  if (!cli.json && snapshot?.startsWith(setAsidePrefix) === true)
+    return printNote(cli, `${lab} was being replaced. The old lab is back.`);
   if (!cli.json)
     printNote(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
 }

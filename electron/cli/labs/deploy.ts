@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { plural } from '../../../shared/text/sentences.ts';
+import { replaceLab } from '../../core/runs/replace-lab.ts';
 import { printNote, requireConsent, type CliContext } from '../cli.ts';
 import { readDeployInput, type DeployInput, type DeployInputOptions } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
@@ -25,8 +27,13 @@ export async function runDeployCommand(cli: CliContext, target: string, givenOpt
   // missing engine.
   await cli.client.call('engine.look', {});
   const deployInput = await readDeployInput(cli, target, givenOptions);
-  const { runId, lab } = await startDeploy(cli, target, deployInput, givenOptions);
-  await followRun(cli, runId, { keepsFailedRun: givenOptions.keep === true, printsJsonLines: true });
+  let lab: string;
+  if (givenOptions.replace === true) lab = await replaceExistingLab(cli, deployInput, givenOptions);
+  else {
+    const started = await startDeploy(cli, target, deployInput, givenOptions);
+    await followRun(cli, started.runId, { keepsFailedRun: givenOptions.keep === true, printsJsonLines: true });
+    ({ lab } = started);
+  }
   if (cli.json) return;
   cli.write(`${lab}\n`);
   printNote(
@@ -42,11 +49,7 @@ export async function startDeploy(
   deployInput: DeployInput,
   givenOptions: DeployOptions,
 ): Promise<{ readonly runId: string; readonly lab: string }> {
-  const options = { ...givenOptions, allow: [...(givenOptions.allow ?? []), ...deployInput.typedNeeds] };
-  const { package: packages = [], layer } = options;
-  await approveOwnLayer(cli, withAbsolutePaths({ packages, ...(layer !== undefined && { layer }) }, resolve()));
-  if (options.trust) await trustFolder(cli, deployInput, options);
-  if (options.replace === true) await destroyExistingLab(cli, deployInput, options);
+  const options = await approveTypedInput(cli, deployInput, givenOptions);
   const { runId, lab, warning } = await withErrorLocation(deployInput, () =>
     withApproval(cli, options, () => cli.client.call('lab.deploy', deployInput.input)).catch((error: unknown) =>
       Promise.reject(withReplaceHint(error, target)),
@@ -54,6 +57,18 @@ export async function startDeploy(
   );
   if (warning !== undefined) printNote(cli, `warning: ${warning}`);
   return { runId, lab };
+}
+
+/** Approves what the user has named on the command line, and returns the options with the privileges that they typed. */
+async function approveTypedInput(
+  cli: CliContext,
+  deployInput: DeployInput,
+  options: DeployOptions,
+): Promise<DeployOptions> {
+  const { package: packages = [], layer, allow = [] } = options;
+  await approveOwnLayer(cli, withAbsolutePaths({ packages, ...(layer !== undefined && { layer }) }, resolve()));
+  if (options.trust) await trustFolder(cli, deployInput, options);
+  return { ...options, allow: [...allow, ...deployInput.typedNeeds] };
 }
 
 /**
@@ -91,25 +106,37 @@ async function withErrorLocation<T>({ addErrorLocation }: DeployInput, request: 
   }
 }
 
-/**
- * Handles `--replace` by destroying the lab that has the new lab's name. The new request is validated first, so that an
- * error in it does not cost the old lab.
- */
-async function destroyExistingLab(cli: CliContext, deployInput: DeployInput, options: DeployOptions): Promise<void> {
-  const { name, ...unnamedInput } = deployInput.input;
+/** Handles `--replace`: validates the new lab, asks, and replaces the lab of that name if there is one. Returns the name. */
+async function replaceExistingLab(
+  cli: CliContext,
+  deployInput: DeployInput,
+  givenOptions: DeployOptions,
+): Promise<string> {
+  const { name } = deployInput.input;
   if (name === undefined)
     throw new LabError('input/invalid', 'It is not clear which lab to replace.', {
       field: 'name',
       fix: '`--name LAB`',
     });
-  // The request is checked without its name, which the old lab still has.
+  const input = { ...deployInput.input, name };
+  const options = await approveTypedInput(cli, deployInput, givenOptions);
   await withErrorLocation(deployInput, () =>
-    withApproval(cli, options, () => cli.client.call('lab.check', unnamedInput)),
+    withApproval(cli, options, () => cli.client.call('lab.check', { ...input, replace: true })),
   );
-  const existingLab = (await fetchLabSummaries(cli)).find((lab) => lab.name === name);
-  if (existingLab === undefined) return;
-  const question = `Replace ${name}? All data in it is deleted.`;
-  await requireConsent(cli, options, question, 'Nothing was destroyed.');
-  const { runId } = await cli.client.call('lab.destroy', { lab: name });
-  await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
+  const { length: snapshotCount } = await cli.client.call('snapshot.list', { lab: name });
+  if (snapshotCount > 0 || (await fetchLabSummaries(cli)).some((lab) => lab.name === name)) {
+    const snapshots =
+      snapshotCount === 0 ? 'is' : `and ${snapshotCount} ${plural(snapshotCount, 'snapshot', 'snapshots')} are`;
+    const question = `Replace ${name}? All its data ${snapshots} deleted once the new lab works.`;
+    await requireConsent(cli, options, question, 'Nothing was destroyed.');
+  }
+  await replaceLab(cli.client, input, {
+    keepsFailedLab: options.keep === true,
+    followRun: (runId, { phase, undoesFailure }) =>
+      followRun(phase === 'rollback' ? { ...cli, signal: new AbortController().signal } : cli, runId, {
+        keepsFailedRun: !undoesFailure,
+        printsJsonLines: phase === 'new',
+      }),
+  });
+  return name;
 }

@@ -38,7 +38,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
     .option('--vm', 'with --on incus:NAME: virtual machines instead of containers')
     .addOption(repeatableOption('--set <key=value>', 'a setting of the recipe'))
     .addOption(repeatableOption('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed'))
-    .option('--replace', 'replace an existing lab with this name; asks first');
+    .option('--replace', 'replace the lab with this name, and its snapshots, once the new one works; asks first');
   addApprovalOptions(addCustomisationOptions(deploy))
     .addOption(keepOption())
     .addOption(jsonOption())

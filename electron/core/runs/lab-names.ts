@@ -1,6 +1,7 @@
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engines, LabListing } from '../../engines/engine.ts';
+import { findSetAsideSnapshot } from './snapshots/record.ts';
 
 /**
  * Lists the names of all labs in the engine.
@@ -22,20 +23,26 @@ export async function listLabNames(engine: LabListing): Promise<readonly string[
 /**
  * Lists the names that a new lab cannot use: those of existing labs, and those of destroyed labs that still have
  * snapshots.
+ * @param isReplacement frees `requestedName` if its lab is set aside
  * @throws LabError 'input/taken' if `requestedName` belongs to a destroyed lab with snapshots | 'engine/*'
  */
 export async function listTakenLabNames(
   engine: LabListing & Pick<Engines, 'snapshots'>,
   requestedName: string | undefined,
+  isReplacement = false,
 ): Promise<readonly string[]> {
   const existingNames = await listLabNames(engine);
-  const destroyedNames = (await engine.snapshots.list())
+  const snapshots = await engine.snapshots.list();
+  const isSetAside = findSetAsideSnapshot(snapshots.filter(({ lab }) => lab === requestedName)) !== undefined;
+  const destroyedNames = snapshots
     .map(({ lab }) => lab)
-    .filter((lab) => !existingNames.includes(lab));
+    .filter((lab) => !existingNames.includes(lab) && !(isReplacement && isSetAside && lab === requestedName));
   if (requestedName !== undefined && destroyedNames.includes(requestedName))
     throw new LabError('input/taken', `There are still snapshots of an earlier lab named ${requestedName}.`, {
       field: 'name',
-      fix: `Choose another name, or restore or remove them: \`quorate snapshot list ${requestedName}\``,
+      fix: isSetAside
+        ? `It was being replaced. \`quorate finish ${requestedName}\` brings it back. Or choose another name`
+        : `Choose another name, or restore or remove them: \`quorate snapshot list ${requestedName}\``,
     });
   return [...existingNames, ...new Set(destroyedNames)];
 }

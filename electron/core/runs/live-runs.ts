@@ -67,8 +67,6 @@ interface StartOptions {
   readonly ignoresLock?: true;
   /** The id of the lab that the run deploys. Its name is reserved until the run ends. */
   readonly newLabId?: string;
-  /** With `newLabId`: the run may also act on the lab that has the name when it starts. */
-  readonly replacesLab?: boolean;
 }
 
 /**
@@ -153,14 +151,14 @@ export class LiveRuns {
   protected async startRun(
     lab: string,
     preparePlan: PreparePlan,
-    { engine: newLabEngine, ignoresLock, newLabId, replacesLab = false }: StartOptions = {},
+    { engine: newLabEngine, ignoresLock, newLabId }: StartOptions = {},
   ): Promise<string> {
     this.refuseBusy(lab);
     this.#labsBeingPlanned.add(lab);
     const endPlanning = this.deps.onPlanning?.(lab);
     let unlock = () => {};
     try {
-      const needsFreeName = newLabId !== undefined && !replacesLab;
+      const needsFreeName = newLabId !== undefined;
       const binding = new LabBinding(lab, needsFreeName ? newLabId : null);
       binding.isAwaitingLab = needsFreeName;
       const labEngine = await (newLabEngine ?? this.deps.engine.getForLab(lab));
@@ -171,7 +169,8 @@ export class LiveRuns {
       // The run checks the user's approval too, but checking it here first means that a refusal leaves no failed run
       // behind.
       await assertStepsApproved(deps, plan.steps, listResources);
-      const needConsents = deps.needConsents?.takeForRun?.(lab);
+      // The snapshot that precedes a replacement must leave the consents to the deploy.
+      const needConsents = plan.kind === 'take-snapshot' ? undefined : deps.needConsents?.takeForRun?.(lab);
       const approvalDeps = { ...deps, ...(needConsents && { needConsents }) };
       const assertApproved = (steps: readonly Step[]) => assertStepsApproved(approvalDeps, steps, listResources);
       // Once another run changes the lab, an earlier failed run cannot safely be retried or undone. So end its wait for

@@ -1,5 +1,5 @@
 import type { FollowUp, LabRequest, RequestInput } from '../../../shared/model/request.ts';
-import type { StartedDeploy } from '../../../shared/rpc/calls/lab-calls.ts';
+import type { StartedDeploy, StartedSetAside } from '../../../shared/rpc/calls/lab-calls.ts';
 import type { RunPlan } from './run-plan.ts';
 import { formatTakeSnapshotTitle, type Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
@@ -16,11 +16,15 @@ import {
 } from './snapshots/snapshot-store.ts';
 import { refuseDuringProof } from './snapshots/proof-snapshots.ts';
 import { planRestore } from './snapshots/restore.ts';
+import { findSetAsideSnapshot } from './snapshots/record.ts';
+import { planRestOfReplacement, planSetAside, withOldLabRemoval } from './snapshots/set-aside.ts';
+import type { Step, StepTaskContext } from '../steps/step.ts';
+import { prepareImage } from '../../engines/images/prepare-image.ts';
 import { planTakeSnapshot } from './snapshots/take.ts';
 import type { ActionInput } from '../requests/read-actions.ts';
 import { chooseEngine } from './choose-engine.ts';
 import { createLabId } from '../../engines/lab-id.ts';
-import { listTakenLabNames, withFreeLabName } from './lab-names.ts';
+import { listLabNames, listTakenLabNames, withFreeLabName } from './lab-names.ts';
 import { chooseFreeNodeName } from './free-node.ts';
 import { guardLinks } from './guard-links.ts';
 import { guardNodeReturn, guardStop } from './guard-nodes.ts';
@@ -68,10 +72,15 @@ export class Runs extends LiveRuns {
   /**
    * Validates a deploy request and its plan, and fills in the defaults, without creating anything.
    * @param isBeforeConsent accepts a layer, or a privilege, that the user has not allowed yet
+   * @param isReplacement accepts the name of an existing lab, or of one that is set aside
    * @throws LabError 'input/*' | 'engine/*'
    */
-  async validateDeploy(input: RequestInput, isBeforeConsent = false): Promise<LabRequest> {
-    const request = this.#parseRequest(input, await listTakenLabNames(this.deps.engine, input.name));
+  async validateDeploy(input: RequestInput, isBeforeConsent = false, isReplacement = false): Promise<LabRequest> {
+    const takenNames = await listTakenLabNames(this.deps.engine, input.name, isReplacement);
+    const request = this.#parseRequest(
+      input,
+      takenNames.filter((name) => !isReplacement || name !== input.name),
+    );
     await this.#chooseEngine(request);
     const steps = await planDeploy(this.deps, this.subnets, isBeforeConsent ? withLayer(request, {}) : request);
     const deps = isBeforeConsent ? { ...this.deps, needConsents: everyNeedAllowed } : this.deps;
@@ -79,17 +88,54 @@ export class Runs extends LiveRuns {
     return request;
   }
 
-  /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
-  deploy(input: RequestInput): Promise<StartedDeploy> {
-    return withFreeLabName(this.deps.engine, input.name, (takenNames) => this.#startDeploy(input, takenNames));
+  /**
+   * Begins a replacement: validates the new lab, builds its images, and saves the lab that has its name.
+   * @returns the run, or null if there is no such lab; and the snapshot of the old lab, which an interrupted replacement
+   *   may have taken already, or null if there is nothing to replace
+   * @throws LabError as {@link validateDeploy}, before anything is changed
+   */
+  async setAside(input: RequestInput & { readonly name: string }): Promise<StartedSetAside> {
+    const { name: lab } = input;
+    const request = await this.validateDeploy(input, /* isBeforeConsent */ false, /* isReplacement */ true);
+    if (!(await listLabNames(this.deps.engine)).includes(lab))
+      return { runId: null, snapshot: findSetAsideSnapshot(await this.deps.engine.snapshots.list(lab))?.name ?? null };
+    const builder = { images: this.deps.images, engine: await this.#chooseEngine(request) };
+    const builds = (await planDeploy(this.deps, this.subnets, request)).flatMap((step): readonly Step[] => {
+      if (step.kind !== 'image') return [];
+      const run = ({ note, signal }: StepTaskContext) => prepareImage(builder, step, note, signal);
+      return [{ kind: 'work', id: step.id, title: step.title, timeout: step.timeout, commandLines: [], run }];
+    });
+    const runId = await this.startRun(lab, async (_planner, deps) => {
+      await this.deps.trials?.announceRun(deps, lab, 'take-snapshot');
+      return planSetAside(deps, lab, builds);
+    });
+    return { runId, snapshot: this.getRun(runId).view().snapshot ?? null };
   }
 
-  async #startDeploy(input: RequestInput, takenNames: readonly string[]): Promise<StartedDeploy> {
+  /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
+  async deploy(input: RequestInput, isReplacement = false): Promise<StartedDeploy> {
+    if (!isReplacement)
+      return withFreeLabName(this.deps.engine, input.name, (takenNames) => this.#startDeploy(input, takenNames));
+    const { engine } = this.deps;
+    const oldEngine = await engine.getForLab(input.name ?? '');
+    await clearRestoreMarker(oldEngine, input.name ?? '');
+    const isReplacing = findSetAsideSnapshot(await oldEngine.snapshots.list(input.name)) !== undefined;
+    return this.#startDeploy(
+      input,
+      await listTakenLabNames(engine, input.name, true),
+      isReplacing ? oldEngine : undefined,
+    );
+  }
+
+  /** @param oldEngine has the snapshots of the lab that the new one replaces */
+  async #startDeploy(input: RequestInput, takenNames: readonly string[], oldEngine?: Engine): Promise<StartedDeploy> {
     // There must be no await between here and `startRun`, which reserves the name.
     const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
-    const preparePlan: PreparePlan = async (planner, deps) =>
-      withInitialData(deps, await planner.deploy(request), request);
+    const preparePlan: PreparePlan = async (planner, deps) => {
+      const plan = withInitialData(deps, await planner.deploy(request), request);
+      return oldEngine === undefined ? plan : withOldLabRemoval(deps, plan, oldEngine, () => deps.onDestroyed?.(lab));
+    };
     const labId = createLabId();
     const runId = await this.startRun(lab, preparePlan, { engine: this.#chooseEngine(request), newLabId: labId });
     return { runId, lab, labId };
@@ -102,6 +148,8 @@ export class Runs extends LiveRuns {
    * 2. Roll back a snapshot.
    * 3. Complete an interrupted change.
    * 4. Complete the deploy, and run its remaining follow-up actions.
+   *
+   * If the lab was being replaced, it also removes the old lab afterwards, or brings that back if there is no new one.
    * @param firstFollowUpNumber the follow-up action to continue with, counted from 1. By default the first one that has
    *   not run
    * @param formsCluster whether to run the steps that the user has not typed yet, in place of plan 4
@@ -138,7 +186,7 @@ export class Runs extends LiveRuns {
         (await planRestOfChange(deps, planner, lab, firstFollowUpNumber)) ??
         (formsCluster ? await planRestOfForming(deps, lab) : null) ??
         planFinishAfterRowRemoval();
-      const runPlan = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
+      const runPlan = await planRestOfReplacement(deps, lab, () => planWhenIdle(deps, runIdentity, chooseFinishPlan));
       return { ...runPlan, equivalentRemedy: { do: 'finish' } };
     });
     return { runId };
@@ -259,7 +307,9 @@ export class Runs extends LiveRuns {
     const cleanUpAfterDestroy = async () => {
       await this.deps.trials?.afterDestroy(lab);
       await this.deps.openChanges?.remove(lab);
-      await this.deps.onDestroyed?.(lab);
+      // A lab that is set aside can come back, and then needs its files.
+      const snapshots = keepSnapshots ? await this.deps.engine.snapshots.list(lab) : [];
+      if (findSetAsideSnapshot(snapshots) === undefined) await this.deps.onDestroyed?.(lab);
     };
     const preparePlan: PreparePlan = async (planner, deps) => {
       await this.deps.trials?.announceRun(deps, lab, 'destroy');

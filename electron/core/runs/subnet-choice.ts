@@ -2,6 +2,7 @@ import pLimit from 'p-limit';
 import type { Engines } from '../../engines/engine.ts';
 import { chooseSubnets, getConfiguredRange, listHostSubnets, overlapsAnySubnet } from '../../engines/subnets.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
+import { parseSnapshotRecord } from './snapshots/record.ts';
 
 /**
  * Chooses the subnets of new labs. It reserves them in memory until the engine has created the networks, so that two
@@ -12,7 +13,7 @@ export class SubnetChoice {
   /** Each choice must see the reservation of the one before it. */
   readonly #oneAtATime = pLimit(1);
 
-  constructor(private readonly engine: Pick<Engines, 'networks'>) {}
+  constructor(private readonly engine: Pick<Engines, 'networks' | 'snapshots'>) {}
 
   /** Returns the subnets reserved for a lab, as CIDRs. They are stored as their first three bytes, e.g. `172.28.31`. */
   getReserved(lab: string): readonly string[] {
@@ -26,7 +27,12 @@ export class SubnetChoice {
       const reservedByOtherLabs = [...this.#reservedByLab.keys()]
         .filter((other) => other !== lab)
         .flatMap((other) => this.getReserved(other));
-      const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...excludedCidrs]);
+      // A lab that is set aside can only come back with its own addresses.
+      const setAside = (await this.engine.snapshots.list(undefined, { skipsSavedNodes: true })).flatMap((snapshot) => {
+        const record = snapshot.lab === lab ? null : parseSnapshotRecord(snapshot.record);
+        return record?.isSetAside ? record.networks.map(({ subnet }) => subnet) : [];
+      });
+      const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...setAside, ...excludedCidrs]);
       this.#reservedByLab.set(lab, subnets);
       return subnets;
     });

@@ -25,8 +25,13 @@ export const labCalls = {
     ...requestInput.entries,
     /** Accepts a layer or a privilege that is not allowed yet, for a form that asks when it is submitted. */
     beforeConsent: v.optional(v.boolean()),
+    /** Accepts the name of the lab that the new one is to replace. */
+    replace: v.optional(v.boolean()),
   }),
-  'lab.deploy': requestInput,
+  /** With `replace`, the new lab takes the place of the one that `lab.setAside` has saved. */
+  'lab.deploy': v.strictObject({ ...requestInput.entries, replace: v.optional(v.boolean()) }),
+  /** The first phase of a replacement. It takes the request for the new lab. */
+  'lab.setAside': v.strictObject({ ...requestInput.entries, name: v.string() }),
   /**
    * Validates a file of the user without creating anything. `content` is in Base64, because the backend detects the
    * encoding of the text.
@@ -141,11 +146,18 @@ export interface StartedDeploy {
   readonly labId: string;
 }
 
+/** The run that saves the lab which is to be replaced, and its snapshot. Each is null if there is none. */
+export interface StartedSetAside {
+  readonly runId: string | null;
+  readonly snapshot: string | null;
+}
+
 /** The results of {@link labCalls}. */
 export interface LabOutputs {
   'lab.check': LabRequest;
   /** `warning` is set if the deploy has begun, but a task beside it has failed. */
   'lab.deploy': StartedDeploy & { readonly warning?: string };
+  'lab.setAside': StartedSetAside;
   'file.check': CheckedFile;
   'labFile.export': ExportedLabFile;
   'labFile.preview': LabFilePreview;

@@ -3,6 +3,8 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { SnapshotNode } from '../../../../shared/model/snapshot.ts';
+import type { FoundSnapshot } from '../../../engines/found-resources.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
 import type { SettledState } from './settled.ts';
 import type { OwnerProcess } from '../../../lib/process-liveness.ts';
@@ -24,6 +26,8 @@ export interface SnapshotRecord {
   readonly replaced?: string;
   /** Set if `replaced` is being moved to another image. Only the move removes the snapshot, and only if it works. */
   readonly isMove?: true;
+  /** Set if it holds the old lab of a `deploy --replace`, until the new one works. */
+  readonly isSetAside?: true;
   /** When the snapshot was taken, in epoch milliseconds. */
   readonly takenAt: number;
   readonly request: LabRequest;
@@ -74,6 +78,10 @@ export function parseSnapshotRecord(text: string | null): SnapshotRecord | null 
   }
 }
 
+/** Returns the id of the lab that a snapshot was taken of. Snapshots of earlier releases have none. */
+export const readSavedLabId = (record: Pick<SnapshotRecord, 'networks'> | null): string | undefined =>
+  record?.networks.map(({ labels }) => labels[labelKeys.labId]).find(Boolean);
+
 /**
  * Like `parseSnapshotRecord`, but throws instead of returning null.
  * @throws LabError 'source/unreadable' if this version of Quorate cannot read the record
@@ -84,4 +92,12 @@ export function requireSnapshotRecord(labName: string, snapshotName: string, tex
   throw new LabError('source/unreadable', `The description of snapshot ${snapshotName} of ${labName} cannot be read.`, {
     fix: 'A newer version of Quorate may have taken it. Update Quorate, or remove the snapshot.',
   });
+}
+
+/** Returns the snapshot of the lab that was set aside last. */
+export function findSetAsideSnapshot(snapshots: readonly FoundSnapshot[]): FoundSnapshot | undefined {
+  const getTime = ({ record }: FoundSnapshot) => parseSnapshotRecord(record)?.takenAt ?? 0;
+  return snapshots
+    .filter(({ record }) => parseSnapshotRecord(record)?.isSetAside === true)
+    .toSorted((a, b) => getTime(b) - getTime(a))[0];
 }

@@ -6,6 +6,7 @@ import { formatRestoreSnapshotTitle } from '../../../../shared/model/snapshot.ts
 import type { Engine } from '../../../engines/engine.ts';
 import type { SnapshotId } from '../../../engines/found-resources.ts';
 import type { NetworkSpec } from '../../../engines/specs.ts';
+import { createRestoredLabId, isOfEarlierLab, readLabId } from '../../../engines/lab-id.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { getSnapshotMarkerName } from '../../../engines/snapshot-names.ts';
 import { sidecarImageName } from '../../../engines/images/images.ts';
@@ -17,7 +18,7 @@ import { takeInventory, type LabInventory } from '../lab-inventory.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { cleanUpInterruptedSnapshots, findSnapshot } from './snapshot-store.ts';
 import { isProofSnapshot } from './proof-snapshots.ts';
-import { requireSnapshotRecord, type SnapshotNodeRecord, type SnapshotRecord } from './record.ts';
+import { readSavedLabId, requireSnapshotRecord, type SnapshotNodeRecord, type SnapshotRecord } from './record.ts';
 import { describeUnsettledState } from './settled.ts';
 import { buildRestoreDiskSteps } from './replaced-disks.ts';
 
@@ -129,6 +130,8 @@ function buildReplacementSteps(
 ): readonly Step[] {
   const currentNodes = nodesAndNetworks.nodes.map(({ node }) => node);
   const networksToRemove = listChangedNetworks(record.networks, nodesAndNetworks.networks);
+  const idLabel = { [labelKeys.labId]: readSavedLabId(record) ?? createRestoredLabId() };
+  const networks = record.networks.map((network) => ({ ...network, labels: { ...network.labels, ...idLabel } }));
   const { nodes } = record;
   const removeNodesStep: Step = {
     kind: 'remove-nodes',
@@ -148,7 +151,7 @@ function buildReplacementSteps(
     buildSetMarkerStep(engine, { lab, name }),
     ...(currentNodes.length === 0 ? [] : [removeNodesStep]),
     ...(networksToRemove.length === 0 ? [] : [removeNetworksStep]),
-    { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks: record.networks },
+    { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks },
     {
       kind: 'nodes',
       id: 'nodes',
@@ -260,15 +263,19 @@ function buildCutAndPauseSteps(engine: Engine, nodes: readonly SnapshotNodeRecor
 }
 
 /**
- * Lists the names of the existing networks whose subnet differs from that in the snapshot. This happens if the lab was
- * destroyed and deployed again.
+ * Lists the names of the existing networks that are not those of the snapshot, because the lab was replaced, or
+ * destroyed and deployed again. Even with the same subnet, they describe another lab, and may be open.
  */
 const listChangedNetworks = (
   savedNetworks: readonly NetworkSpec[],
   existing: LabInventory['nodesAndNetworks']['networks'],
 ): readonly string[] =>
   existing
-    .filter(({ name, subnet }) => savedNetworks.find((one) => one.name === name)?.subnet !== subnet)
+    .filter(
+      ({ name, subnet }) =>
+        isOfEarlierLab(readSavedLabId({ networks: savedNetworks }), readLabId({ networks: existing })) ||
+        savedNetworks.find((one) => one.name === name)?.subnet !== subnet,
+    )
     .map(({ name }) => name);
 
 /**

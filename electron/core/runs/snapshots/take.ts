@@ -23,7 +23,7 @@ import { captureSettledState } from './settled.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';
 
 /** How long saving all nodes may take. The data of LXD's nodes can contain instances and images. */
-const saveTimeoutMs = 900_000;
+export const saveTimeoutMs = 900_000;
 
 /**
  * Plans the run that takes a snapshot. It pauses all nodes of the lab, so that they are saved at the same moment.
@@ -40,7 +40,8 @@ export async function planTakeSnapshot(
     await deps.labs.inspect(labName, { timeoutMs: 1500, waitsForWarnings: true });
     const labState = await readLab(deps, labName);
     const step = buildTakeSnapshotStep(deps, labState, name);
-    if (!force) await refuseUnpersistedWrites(deps, labState, name);
+    if (!force)
+      await refuseUnpersistedWrites(deps, labState, `\`quorate snapshot take ${labName} ${name} --force\` in a shell`);
     return [step];
   };
   return {
@@ -59,7 +60,11 @@ export async function planTakeSnapshot(
  * Refuses a snapshot that would lose writes held only in memory, since a restore starts every server from its files.
  * @throws LabError 'input/invalid' if a primary's files do not contain its writes
  */
-async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
+export async function refuseUnpersistedWrites(
+  { engine }: RunsDeps,
+  lab: LabWithRecipe,
+  howToForce: string,
+): Promise<void> {
   // A restore starts every node, so the guard is asked as if each node were being started. It only gets the recipe's
   // check `explainEmptyStart`, which says why a server would start without its data. The recipe's other checks would
   // write to the lab that is about to be saved, so `fallbackComparer`, which runs nothing, stands in for them.
@@ -70,7 +75,7 @@ async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe,
       database.replicas.map(({ node }) => ({ kind: 'start', database, node }) as const),
     ),
     comparer: { ...fallbackComparer, explainEmptyStart },
-    consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
+    consent: { force: false, howToForce },
     advice: 'A snapshot only holds files, so store the writes on disk first.',
   });
 }

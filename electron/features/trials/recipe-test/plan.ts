@@ -51,7 +51,7 @@ export const listPlanCases = ({ basicCases, sequences }: Omit<TestPlan, 'scope'>
 
 /** Lists a lab for each set of settings that the cases of a plan name, and the default lab. */
 export function listLabShapes(recipe: RecipeUnderTest, plan: TestPlan): readonly LabShape[] {
-  const allSettings = [{}, ...listPlanCases(plan).flatMap(({ settings }) => settings ?? [])];
+  const allSettings = [{}, ...listPlanCases(plan).map(({ settings }) => settings)];
   const shapes = allSettings.map((settings) => getLabSizeAndSettings(recipe, null, settings));
   return [...new Map(shapes.map((shape) => [JSON.stringify(shape), shape])).values()];
 }
