@@ -87,3 +87,15 @@ test('the earlier data that a killed load of ea21df4a has left can be loaded', {
   await quorateOk('data', 'load', lab.name, join(folder, file), '--yes');
   expect((await lab.read('leader', etcd.query)).split('\n')).toEqual([...etcd.contents, 'shop/3', 'earlier']);
 });
+
+test(
+  'postgres loads the file that 7ede9b109 has saved, with the owner of its table',
+  { timeout: 600_000 },
+  async () => {
+    const lab = await deployOperatedLab('released-data', 'postgres', '--nodes', '1');
+    await quorateOk('data', 'load', lab.name, recordingPath('7ede9b109', 'saved/postgres.sql'), '--yes');
+    const query = `psql -U postgres -At app -c 'TABLE items ORDER BY id' \
+    -c "SELECT tableowner FROM pg_tables WHERE tablename = 'items'"`;
+    expect((await lab.read('leader', query)).split('\n')).toEqual(['1|Käse', '2|bread', 'app']);
+  },
+);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openChallengeRecords } from '../../electron/features/challenges/record.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
-import { readAllReleaseRecordings, readReleaseRecording, type Release } from './recordings.ts';
+import { readReleaseRecording, type Release } from './recordings.ts';
 import { releasedLabName, getReleasedLab, useCompatibilityBackend } from './stored-lab.ts';
 
 const backend = useCompatibilityBackend('challenges');
@@ -18,7 +18,11 @@ async function stage(release: Release, record: object): Promise<string[]> {
   return ids;
 }
 
-it.each(readAllReleaseRecordings<object>('challenges', 'ea21df4a'))(
+const challenges = (['ea21df4a', '68284824'] as const).flatMap((release) =>
+  readReleaseRecording<object>(release, 'challenges').map((record) => ({ release, ...record })),
+);
+
+it.each(challenges)(
   'continues a challenge of $release, with its answer and the commands that were typed',
   async ({ release, ...record }) => {
     await stage(release, record);

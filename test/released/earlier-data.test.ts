@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { recordingPath } from './recordings.ts';
 
@@ -29,4 +29,11 @@ it('undoes a load of PostgreSQL by 68284824 with the database and the role that 
   const removalsIn = (id: string) =>
     execFileSync('perl', ['-e', listRemovals, program, file, id], { encoding: 'utf8' });
   expect([removalsIn(cluster), removalsIn('1')]).toEqual(['shop;owner', ';']);
+});
+
+it('knows the first line of a file that 7ede9b109 has saved, so that its load grants no privileges', ({ skip }) => {
+  skip(process.platform !== 'linux', 'the programs of nodes need Linux');
+  const printMark = 'require $ARGV[0]; sub Operation::client { "app" } print Save::mark()';
+  const mark = execFileSync('perl', ['-e', printMark, join(dirname(program), 'pg-data-save.pl')], { encoding: 'utf8' });
+  expect(/.*\n/.exec(readFileSync(recordingPath('7ede9b109', 'saved/postgres.sql'), 'utf8'))?.[0]).toBe(mark);
 });

@@ -5,7 +5,7 @@ import { checkFile } from '../../electron/backend/check-file.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
 import { readExperiment } from '../../electron/features/trials/experiment/file/read-experiment.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
-import { readAllReleaseRecordings } from './recordings.ts';
+import { readAllReleaseRecordings, withRecordedFilePaths } from './recordings.ts';
 
 /**
  * Each JSON file is what the commit 57292c8 made of the file with its name. Never write them again with a later
@@ -35,8 +35,9 @@ it('reads a lab file as the release did', () => {
 
 it.each(readAllReleaseRecordings<{ file: string; lab?: object; experiment?: object }>('files', '68284824'))(
   'reads $file as $release did',
-  ({ release, file, lab = null, experiment }) => {
-    const text = fixture(`${release}/files/${file}`);
+  ({ release, file, lab: parsed = null, experiment }) => {
+    const text = withRecordedFilePaths(release, fixture(`${release}/files/${file}`));
+    const lab: unknown = JSON.parse(withRecordedFilePaths(release, JSON.stringify(parsed)));
     expect(checkFile({ text, note: null }, file, quorateRecipes)).toMatchObject({ problems: [], lab });
     if (experiment !== undefined) expect(readExperiment(text).experiment).toMatchObject(experiment);
   },

@@ -4,7 +4,13 @@ import { readSidecarFaults } from '../../electron/engines/docker/sidecars/sideca
 import type { FoundNode } from '../../electron/engines/found-resources.ts';
 import { labelKeys } from '../../electron/engines/labels.ts';
 import { readReleaseRecording } from './recordings.ts';
-import { releasedLabName, getReleasedLab, useCompatibilityBackend, type StoredSnapshot } from './stored-lab.ts';
+import {
+  actAsOwner,
+  releasedLabName,
+  getReleasedLab,
+  useCompatibilityBackend,
+  type StoredSnapshot,
+} from './stored-lab.ts';
 
 const backend = useCompatibilityBackend('links');
 
@@ -34,6 +40,7 @@ it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
 });
 
 it('restores the faults of links in a snapshot of 19e4a0b2', async () => {
+  actAsOwner();
   const snapshot = readReleaseRecording<StoredSnapshot>('19e4a0b2', 'snapshots').find(
     ({ recipe }) => recipe === 'postgres',
   );

@@ -15,6 +15,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readBaselineTime } from '../../electron/core/evidence/changes/baseline-file.ts';
 import { readFileChanges } from '../../electron/core/evidence/changes/read-file-changes.ts';
+import { listNodesJoinedByHand } from '../../electron/core/forming/forming-watch.ts';
+import { readMarkers } from '../../electron/core/forming/progress.ts';
 import type { NodeAccess } from '../../electron/engines/node-access.ts';
 import { buildNodeProgramCommand } from '../../electron/engines/commands/program.ts';
 import { parseDiskFaults } from '../../electron/engines/nodes/disk-files.ts';
@@ -96,4 +98,31 @@ it('compares the files of a node with a baseline of 68284824', async ({ skip }) 
     { what: 'lines', before: 'election-timeout: 1000', after: 'election-timeout: 5' },
     { what: 'mode', before: '0644', after: '0600' },
   ]);
+});
+
+it.each([
+  ['lxd', 'form=false', ['node-1', 'node-2', 'node-3']],
+  ['ovn-raft', 'step-by-step', ['node-3']],
+  ['ovn-raft', undefined, []],
+])('knows which nodes the user joins by hand in a lab of %s from 7ede9b109 (%s)', async (recipe, after, names) => {
+  await backend.load(getReleasedLab(recipe, '7ede9b109', after));
+  expect(listNodesJoinedByHand(await backend.engine.list(releasedLabName)).map(({ node }) => node)).toEqual(names);
+});
+
+it('knows by its file that a node of 7ede9b109 has finished joining', async ({ skip }) => {
+  skip(process.platform !== 'linux', 'the programs of nodes need Linux');
+  const { engine } = backend;
+  for (const id of await backend.load(getReleasedLab('lxd', '7ede9b109', 'form=false'))) await engine.nodes.start(id);
+  const { nodes } = await engine.list(releasedLabName);
+  const exec: NodeAccess['exec'] = (id, [program = '', ...words]) => {
+    const folder = recordingPath('7ede9b109', id === nodes[0]?.id ? 'node-files' : 'files');
+    const localWords = words.map((word) => word.replace('/var/lib/quorate/', './'));
+    const stdout = execFileSync(program, localWords, { cwd: folder, encoding: 'utf8' });
+    return Promise.resolve({ exitCode: 0, stdout, stderr: '', timedOut: false });
+  };
+  expect(Object.fromEntries(await readMarkers({ exec }, nodes))).toEqual({
+    'node-1': true,
+    'node-2': false,
+    'node-3': false,
+  });
 });

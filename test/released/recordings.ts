@@ -2,12 +2,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The released commits, oldest first. `test/fixtures/released/README.md` describes their recordings. */
-export const releases = ['6e241ea', '57292c8', '19e4a0b2', 'ea21df4a', '68284824'] as const;
+export const releases = ['6e241ea', '57292c8', '19e4a0b2', 'ea21df4a', '68284824', '7ede9b109'] as const;
 export type Release = (typeof releases)[number];
 
 /** Returns the path of a file recorded from a release, for the backward compatibility tests. */
 export const recordingPath = (release: Release, name: string): string =>
   join(import.meta.dirname, '..', 'fixtures', 'released', release, name);
+
+/** Returns a recorded text in which the paths of the user's files lead to the release's folder `files/`. */
+export const withRecordedFilePaths = (release: Release, text: string): string =>
+  text.replaceAll('/home/user/', `${recordingPath(release, 'files').replaceAll('\\', '/')}/`);
 
 /** Reads the JSON lines of a release's recording `NAME.jsonl`. */
 export function readReleaseRecording<T>(release: Release, name: string): T[] {

@@ -22,9 +22,10 @@ function openResults(release: Release) {
 }
 
 describe.each([
-  ['ea21df4a', ['capture', 'challenge', 'drill', 'experiment', 'incident', 'proof', 'writing']],
-  ['68284824', ['challenge', 'experiment', 'incident', 'proof', 'writing']],
-] as const)('the state folder of %s', (release, kinds) => {
+  ['ea21df4a', ['capture', 'challenge', 'drill', 'experiment', 'incident', 'proof', 'writing'], undefined],
+  ['68284824', ['challenge', 'experiment', 'incident', 'proof', 'writing'], undefined],
+  ['7ede9b109', ['drill', 'experiment', 'incident', 'proof', 'writing'], 'layer'],
+] as const)('the state folder of %s', (release, kinds, after) => {
   const { state, listed, files, resultOf } = openResults(release);
   const readJson = (file: string): unknown => JSON.parse(readFileSync(join(state, file), 'utf8'));
 
@@ -46,7 +47,7 @@ describe.each([
   });
 
   it('has the whole command history', async () => {
-    await backend.load(getReleasedLab('etcd', release));
+    await backend.load(getReleasedLab('etcd', release, after));
     await backend.restartWithState(undefined, release);
     const stored = readReleaseRecording<object>(release, 'state/history/demo');
     let history: unknown;

@@ -1,8 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Preferences } from '../../electron/desktop/preferences.ts';
 import { Results } from '../../electron/features/trials/results.ts';
+import { PreflightStore } from '../../electron/engines/docker/preflight/store.ts';
 import { LabStore } from '../../electron/engines/routing/lab-store.ts';
+import { createFolder } from '../fakes/layers.ts';
 import { readReleaseRecording, recordingPath, releases } from './recordings.ts';
 
 // `trials.test.ts` has those of 19e4a0b2.
@@ -28,4 +31,16 @@ it('reads the preferences of the desktop app of 68284824', async () => {
   expect(preferences.values).toMatchObject(
     JSON.parse(readFileSync(recordingPath('68284824', 'state/desktop.json'), 'utf8')) as object,
   );
+});
+
+it('reads the result of a preflight check of 7ede9b109', async () => {
+  const findFile = (state: string) => join(state, 'preflight', readdirSync(join(state, 'preflight')).join());
+  const recorded = findFile(recordingPath('7ede9b109', 'state'));
+  const result = JSON.parse(readFileSync(recorded, 'utf8')) as { configuration: string };
+  // The name of the file is a hash of the engine's identity, which is not recorded.
+  const subject = { identity: 'engine', configuration: result.configuration };
+  const state = createFolder({});
+  await new PreflightStore(state).write(subject, { checks: [], image: '' });
+  copyFileSync(recorded, findFile(state));
+  expect(await new PreflightStore(state).read(subject)).toEqual(result);
 });

@@ -1,7 +1,8 @@
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, expect, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, onTestFinished, vi } from 'vitest';
 import { labelKeys } from '../../electron/engines/labels.ts';
+import * as owner from '../../electron/engines/owner.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
 import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
@@ -14,6 +15,8 @@ import { readAllReleaseRecordings, recordingPath, type Release } from './recordi
 /** A line of `labs.jsonl`: the networks and containers that a released version created for a lab, with their labels. */
 export interface StoredLab {
   readonly recipe: string;
+  /** What sets the lab apart, e.g. `layer`, since 7ede9b109. Absent if it has the default settings. */
+  readonly after?: string;
   readonly networks: readonly Pick<NetworkSpec, 'name' | 'subnet' | 'internal' | 'labels'>[];
   readonly nodes: readonly (Required<Pick<NodeSpec, 'name' | 'labels' | 'networks' | 'volumes'>> &
     Pick<NodeSpec, 'sharedVolume'>)[];
@@ -24,6 +27,8 @@ export interface StoredLab {
  */
 export interface StoredSnapshot {
   readonly recipe: string;
+  /** That of its lab. */
+  readonly after?: string;
   readonly volumes: readonly Pick<NodeSpec, 'name' | 'labels'>[];
   readonly images: readonly string[];
   readonly listed: Snapshot;
@@ -32,13 +37,26 @@ export interface StoredSnapshot {
 /** The name of every recorded lab. */
 export const releasedLabName = 'demo';
 
+/** The `requirepass` in the labels of the `valkey` lab of 7ede9b109. */
+export const releasedPassword = 'correct-horse-battery';
+
 /** The labs of all releases. */
 export const storedLabs = readAllReleaseRecordings<StoredLab>('labs');
 
 /** Returns the recorded lab of a recipe from a release, by default the newest that has one. */
-export const getReleasedLab = (recipe: string, release?: string): StoredLab =>
-  storedLabs.findLast((one) => one.recipe === recipe && one.release === (release ?? one.release)) ??
-  expect.fail(`No lab of ${recipe}.`);
+export const getReleasedLab = (recipe: string, release?: string, after?: string): StoredLab =>
+  storedLabs.findLast(
+    (one) => one.recipe === recipe && one.after === after && one.release === (release ?? one.release),
+  ) ?? expect.fail(`No lab of ${recipe}.`);
+
+/** Makes the user the owner of the recorded labs until the test ends, so that the consents of their deploys hold. */
+export function actAsOwner(): void {
+  const { isOwnedByUser } = owner;
+  const asOwner = vi
+    .spyOn(owner, 'isOwnedByUser')
+    .mockImplementation((labels) => isOwnedByUser(labels, { name: 'user@laptop', findId: () => null }));
+  onTestFinished(() => asOwner.mockRestore());
+}
 
 const { signal } = new AbortController();
 
@@ -46,8 +64,9 @@ const { signal } = new AbortController();
  * Sets up a fixture for backward compatibility tests. Each test gets the current backend with a fake engine and an
  * empty state folder, into which it can load what a release stored.
  * @param name the name of the test file, used for its output folder
+ * @param isApp whether it is the backend of the app, and not that of a command
  */
-export function useCompatibilityBackend(name: string) {
+export function useCompatibilityBackend(name: string, { isApp = false } = {}) {
   // This is not a temporary folder, because a cancelled run can write its history after the test has ended.
   const folders = join(import.meta.dirname, '..', 'output', 'released-state', name);
   let workbench: Workbench | undefined;
@@ -111,6 +130,11 @@ export function useCompatibilityBackend(name: string) {
       for (const id of ids) await backend.engine.snapshots.save(id, { lab: releasedLabName, name }, signal);
     },
 
+    /** Creates a recorded snapshot in the engine, with the disks of these nodes. */
+    saveRecorded({ listed, volumes }: StoredSnapshot, ids: readonly string[]): Promise<void> {
+      return backend.save(listed.name, volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '', ids);
+    },
+
     /** Runs a command with `--json`, expects it to succeed, and returns its parsed output. */
     async quorate(...args: readonly string[]): Promise<unknown> {
       const { code, error, stdout } = await runCommandLineInProcess(backend, ...args, '--json');
@@ -135,7 +159,7 @@ export function useCompatibilityBackend(name: string) {
   async function start(): Promise<void> {
     const { engine } = backend;
     const detected = { health: await engine.health(), engine, close: () => Promise.resolve() };
-    workbench = createWorkbench({ engineWatch: new EngineWatch(() => Promise.resolve(detected)) });
+    workbench = createWorkbench({ isApp, engineWatch: new EngineWatch(() => Promise.resolve(detected)) });
   }
 
   beforeAll(async () => {
@@ -145,6 +169,7 @@ export function useCompatibilityBackend(name: string) {
   beforeEach(async () => {
     const home = await mkdtemp(join(folders, 'test-'));
     vi.stubEnv('XDG_STATE_HOME', home);
+    vi.stubEnv('QUORATE_MAKE_IMAGES', 'no');
     Object.assign(backend, { engine: new FakeEngine(), stateFolder: join(home, 'quorate') });
     await start();
   });

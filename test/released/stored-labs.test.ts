@@ -1,15 +1,19 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { getExitCodeForError } from '../../electron/cli/process/exit-code.ts';
 import { labelKeys } from '../../electron/engines/labels.ts';
-import * as owner from '../../electron/engines/owner.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName } from '../../electron/engines/snapshot-names.ts';
+import { secretMask } from '../../electron/lib/secrets/secret-parameters.ts';
 import { toWireError } from '../../shared/errors.ts';
+import { withLayer } from '../../shared/model/layer.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import { runCommandLineInProcess } from '../fakes/cli/command-line.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { missingKeys } from './missing-keys.ts';
 import { readAllReleaseRecordings, listReleasedOutputs, readReleaseRecording, releases } from './recordings.ts';
 import {
+  actAsOwner,
   releasedLabName,
+  releasedPassword,
   getReleasedLab,
   storedLabs,
   useCompatibilityBackend,
@@ -21,7 +25,16 @@ const backend = useCompatibilityBackend('stored-labs');
 const { client, load, quorate } = backend;
 const labelledZone = ({ labels }: StoredLab['nodes'][number]) => labels['io.quorate.zone'];
 
-it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $release', async (stored) => {
+function labelledLayer({ labels }: StoredLab['nodes'][number]): object {
+  const {
+    layerVersion: version,
+    layer: folder,
+    packages = [],
+  } = JSON.parse(labels['io.quorate.spec'] ?? '') as LabRequest;
+  return version === undefined ? {} : { layer: { version, folder, packages } };
+}
+
+it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $release ($after)', async (stored) => {
   useFastClock();
   const { recipe, networks, nodes } = stored;
   const { engine } = backend;
@@ -30,12 +43,16 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
   expect(await quorate('list')).toMatchObject([
     { name: releasedLabName, recipe, ...(owner && { owner: { name: owner } }) },
   ]);
+  const label = networks[0]?.labels['io.quorate.spec'] ?? '';
+  // The layer is printed with each node, and the data files are not printed.
+  const { data: _, ...request } = withLayer(JSON.parse(label.replace(releasedPassword, secretMask)) as LabRequest, {});
   expect(await quorate('inspect', releasedLabName)).toMatchObject({
-    request: JSON.parse(networks[0]?.labels['io.quorate.spec'] ?? '') as unknown,
+    request,
     networks: networks.map(({ name, subnet }) => ({ name, subnet })),
     nodes: nodes.map((node) => ({
       name: node.labels['io.quorate.node'],
       cut: false,
+      ...labelledLayer(node),
       ...(labelledZone(node) && { zone: labelledZone(node) }),
       addresses: node.networks.map(({ name, address }) => ({ network: name, address })),
     })),
@@ -67,6 +84,15 @@ it.each(releases)('knows whether the nodes of %s have the common base', async (r
   expect(nodes.map(({ hasOlderImage = false }) => hasOlderImage)).toEqual([isOlder, isOlder, isOlder]);
 });
 
+it('shows the password in the labels of 7ede9b109 to no command that only looks at the lab', async () => {
+  const stored = getReleasedLab('valkey', '7ede9b109', 'config');
+  expect(JSON.stringify(stored)).toContain(releasedPassword);
+  await load(stored);
+  const printed = JSON.stringify([await quorate('list'), await quorate('inspect', releasedLabName)]);
+  expect(printed).toContain('allkeys-lru');
+  expect(printed).not.toContain(releasedPassword);
+});
+
 it.each([
   ['recipes', 'ovn-raft', []],
   ['list', 'ovn-raft', []],
@@ -93,8 +119,8 @@ const saved = { lab: releasedLabName, name: 'saved' };
 
 it.each(snapshots)(
   'looks for the parts of a snapshot of $recipe from $release under their names',
-  ({ release, recipe, volumes, images }) => {
-    const { nodes } = getReleasedLab(recipe, release);
+  ({ release, recipe, after, volumes, images }) => {
+    const { nodes } = getReleasedLab(recipe, release, after);
     expect(images).toEqual(nodes.map(({ labels }) => getSavedImageTag(saved, labels[labelKeys.node] ?? '')));
     const own = { [labelKeys.snapshotLab]: releasedLabName, [labelKeys.snapshot]: saved.name };
     expect(volumes).toEqual([
@@ -114,19 +140,18 @@ it.each(snapshots)(
 
 it.each(snapshots)(
   'lists a snapshot of $recipe from $release, and creates its lab again',
-  async ({ release, recipe, volumes, listed }) => {
+  async ({ release, recipe, after, volumes, listed }) => {
     if (recipe === 'mine') await backend.restartWithState();
-    // The recipe's version of that release is only approved for the lab's owner.
-    const { isOwnedByUser } = owner;
-    const asOwner = vi
-      .spyOn(owner, 'isOwnedByUser')
-      .mockImplementation((labels) => isOwnedByUser(labels, { name: 'user@laptop', findId: () => null }));
-    onTestFinished(() => asOwner.mockRestore());
-    const stored = getReleasedLab(recipe, release);
+    actAsOwner();
+    const stored = getReleasedLab(recipe, release, after);
     const { engine } = backend;
     await backend.save(saved.name, volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '', await load(stored));
     await quorate('destroy', releasedLabName, '--yes', '--keep-snapshots');
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
+
+    // The labs of that release do not name their owner, so the user is asked for their open network.
+    if (release === '57292c8' && stored.networks.some(({ internal }) => !internal))
+      await client.call('recipe.allow', { recipe, need: 'open-network', lab: releasedLabName });
 
     // The restore then waits for leaders, which fake nodes never elect.
     const create = vi.spyOn(engine.nodes, 'create');

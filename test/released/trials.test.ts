@@ -8,6 +8,7 @@ import { listLabLinks } from '../../shared/links/reach.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { readReleaseRecording, recordingPath } from './recordings.ts';
 import {
+  actAsOwner,
   releasedLabName,
   getReleasedLab,
   useCompatibilityBackend,
@@ -88,6 +89,7 @@ it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
 });
 
 it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
+  actAsOwner();
   const [proof] = readReleaseRecording<StoredSnapshot & { lab: StoredLab }>('19e4a0b2', 'open-proof');
   const { volumes, listed, lab: stored } = proof ?? expect.fail('There is no recording.');
   const record = (volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '').replace(

@@ -10,9 +10,16 @@ import { OpenChanges } from '../../electron/core/runs/recovery/open-changes.ts';
 import { findOpenProof } from '../../electron/core/runs/snapshots/proof-snapshots.ts';
 import { OpenTrials, createTrialRecordFiles } from '../../electron/features/trials/open-trials.ts';
 import { createWritingCoordinator } from '../../electron/features/trials/writing/writing-coordinator.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { readAllReleaseRecordings, readReleaseRecording, recordingPath, type Release } from './recordings.ts';
-import { releasedLabName, getReleasedLab, useCompatibilityBackend, type StoredSnapshot } from './stored-lab.ts';
+import {
+  releasedLabName,
+  getReleasedLab,
+  useCompatibilityBackend,
+  type StoredLab,
+  type StoredSnapshot,
+} from './stored-lab.ts';
 
 /** What a `kill -9` has left. */
 interface Unfinished {
@@ -26,6 +33,9 @@ interface Unfinished {
   readonly record: { readonly containers: readonly string[]; readonly retained?: readonly { readonly id: string }[] };
   /** The codes with which the release reported the interruption. */
   readonly warnings: readonly string[];
+  /** The lab at that moment, and its snapshots, since 7ede9b109. */
+  readonly lab?: StoredLab;
+  readonly snapshots?: readonly StoredSnapshot[];
 }
 
 const backend = useCompatibilityBackend('unfinished');
@@ -46,12 +56,20 @@ async function saveProofSnapshot(ids: readonly string[]): Promise<void> {
 }
 
 /** Loads the nodes that were left, and stores the record with their new ids and times. Returns that record. */
-async function stage({ release, work, recipe, containers, path, record }: Unfinished): Promise<object> {
-  const stored = getReleasedLab(recipe, release);
+async function stage(unfinished: Unfinished): Promise<object> {
+  const { release, work, recipe, containers, path, record, lab, snapshots = [] } = unfinished;
+  const stored = lab ?? getReleasedLab(recipe, release);
   const nodes = stored.nodes.filter(({ labels }) => (labels[labelKeys.node] ?? '') in containers);
   const ids = await backend.load({ ...stored, nodes });
   if (work === 'proof') await saveProofSnapshot(ids);
   const loaded = (await backend.engine.list(releasedLabName)).nodes;
+  for (const snapshot of snapshots) {
+    const saved = loaded.filter(({ node }) => snapshot.listed.nodes.some(({ name }) => name === node));
+    await backend.saveRecorded(
+      snapshot,
+      saved.map(({ id }) => id),
+    );
+  }
   const findLoaded = (oldId: string) =>
     loaded.find(({ node }) => containers[node] === oldId) ?? expect.fail(`There is no container ${oldId}.`);
   const staged = {
@@ -101,6 +119,45 @@ it('begins to finish a killed load of ea21df4a, and keeps the data from before i
   await backend.cancel(runId);
   const [earlier = 'missing'] = readdirSync(recordingPath('ea21df4a', 'state/earlier-data'));
   expect(existsSync(join(backend.stateFolder, 'earlier-data', earlier))).toBe(true);
+});
+
+/** Runs `finish` until it waits for servers, which fake nodes do not have. Returns the latest view of its run. */
+async function beginToFinish(): Promise<() => RunView | undefined> {
+  useFastClock();
+  const { runId } = await fastForward(backend.client.call('lab.finish', { lab: releasedLabName }));
+  let view: RunView | undefined;
+  backend.client.subscribe('run', { runId }, (run) => (view = run));
+  return () => view;
+}
+
+it.each([
+  ['move', 'node-2', 1],
+  ['rollback', 'node-3', 2],
+])('continues a killed %s of 7ede9b109 with the new container, and keeps its old disks', async (work, node, count) => {
+  const unfinished = findUnfinished(work, '7ede9b109');
+  await stage(unfinished);
+  const disks = (unfinished.snapshots ?? []).map(({ listed }) => listed).filter(({ name }) => name.startsWith('old-'));
+  expect(disks).toHaveLength(count);
+  const expectDisks = async () =>
+    expect(await backend.quorate('snapshot', 'list')).toEqual(
+      expect.arrayContaining(disks.map((disk) => ({ ...disk, bytes: 0 }))),
+    );
+  await expectDisks();
+  const findNode = async () => (await backend.engine.list(releasedLabName)).nodes.find((one) => one.node === node);
+  const id = (await findNode())?.id;
+
+  const getRun = await beginToFinish();
+  await expect.poll(findNode, { timeout: 20_000 }).toMatchObject({ id, state: 'running' });
+  expect(getRun()).toMatchObject({ title: `Finish the upgrade of ${node}`, state: 'running' });
+  await expectDisks();
+});
+
+it('knows which data a killed deploy of 7ede9b109 has yet to load', async () => {
+  await stage(findUnfinished('deploy with data', '7ede9b109'));
+  const inspect = () => backend.client.call('lab.inspect', { lab: releasedLabName, usage: false });
+  const warning = { code: 'change/interrupted', message: expect.stringContaining('Load shop.sql into demo') as string };
+  expect((await inspect()).warnings).toContainEqual(expect.objectContaining(warning));
+  expect((await inspect()).request.data).toEqual(['/home/user/shop.sql']);
 });
 
 it('restores the disk of a node that 68284824 was replacing, and only that node', async () => {
