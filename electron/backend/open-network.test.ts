@@ -1,6 +1,9 @@
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { readRequest } from '../core/requests/request.ts';
+import { emptyLab, listNetworkRoles } from '../core/runs/read-lab.ts';
 import type { NetworkSpec, NodeSpec } from '../engines/specs.ts';
+import { chooseSubnets } from '../engines/subnets.ts';
 import { toRecipeUnderTest } from '../features/trials/scripted/recipe-under-test.ts';
 import {
   listShippedWalkthroughs,
@@ -28,6 +31,26 @@ async function setUp(lines = '') {
 const nothing = { internal: undefined, variable: undefined };
 const closedLab = { internal: true, variable: 'closed' };
 const openLab = { internal: false, variable: 'open' };
+
+it.each([...recipes])('%s has closed networks, and the setting opens only the first', (kind, recipe) => {
+  for (const isOpen of [false, true]) {
+    const settings = isOpen ? { 'open-network': true } : {};
+    const request = readRequest({ recipe: kind, settings }, { recipes, takenNames: [] });
+    const roles = listNetworkRoles(recipe, request);
+    const otherImages = new Map(recipe.auxiliaryImages?.map((image) => [image, image]));
+    const steps = recipe.planDeploy({
+      ...emptyLab,
+      request,
+      subnets: chooseSubnets([], roles),
+      image: '',
+      otherImages,
+    });
+    const networks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
+    expect(networks.map(({ internal }) => internal)).toEqual(roles.map((_role, index) => !isOpen || index > 0));
+    const [firstNode] = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
+    expect(firstNode?.environment['QUORATE_NETWORK']).toBe(isOpen ? 'open' : 'closed');
+  }
+});
 
 describe('a recipe folder', () => {
   it('has a closed network, whatever its own settings are called', async () => {

@@ -22,6 +22,16 @@ const destroyAfterTest = () => onTestFinished(async () => void (await quorate('d
 const runDocker: RunEngineCli = async (...args) => (await promisify(execFile)('docker', args)).stdout;
 beforeAll(buildCli, 300_000);
 
+/** Asks etcd on node-1 for its version, from the engine's host. The request only goes into the lab's own bridge. */
+async function requestFromHost(): Promise<string> {
+  const inspect = async (name: string, format: string) => (await runDocker('inspect', '--format', format, name)).trim();
+  const bridge = `br-${(await inspect(`${lab}-mgmt`, '{{.Id}}')).slice(0, 12)}`;
+  const address = await inspect(`${lab}-node-1`, '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}');
+  const image = await inspect(`${lab}-node-1`, '{{.Config.Image}}');
+  const script = `ip -4 -o address show ${bridge}; curl -sS -m 5 --interface ${bridge} http://${address}:2379/version 2>&1`;
+  return runDocker('run', '--rm', '--network', 'host', '--entrypoint', 'sh', image, '-c', `${script}; :`);
+}
+
 function testRecipeFolder(runCli: RunEngineCli): void {
   /** Deploys one node of a recipe folder, and returns the URL of a server outside its network. */
   async function deploy(...args: readonly string[]): Promise<string> {
@@ -37,14 +47,20 @@ function testRecipeFolder(runCli: RunEngineCli): void {
       `${useOnlyRepositoryScript(url)}; su - -c 'apt update && apt install -y --reinstall lab-tool'`,
     );
 
-  it('a closed lab cannot reach a repository, and apt names the setting', options, async () => {
+  it('a closed lab cannot reach a repository, and apt names `packages` and the setting', options, async () => {
     const url = await deploy();
     const { exitCode, stderr } = await install('node-1', url);
-    expect([exitCode, stderr]).toEqual([100, expect.stringMatching(/Failed to fetch[^]*--set open-network=true/)]);
+    expect([exitCode, stderr]).toEqual([
+      100,
+      expect.stringMatching(/Failed to fetch[^]*"packages"[^]*--set open-network=true/),
+    ]);
+    // Podman's name server needs an address on the bridge.
+    if (runCli === runDocker) expect(await requestFromHost()).toMatch(/^curl: \((7|28)\)/);
   });
 
   it('an open lab installs from it, also in a new member and after a restore', options, async () => {
     const url = await deploy('--set', 'open-network=true');
+    if (runCli === runDocker) expect(await requestFromHost()).toMatch(/inet [^]*etcdserver/);
     const expectInstalls = async (node: string) => {
       const { exitCode, stdout, stderr } = await install(node, url);
       expect(exitCode, stdout + stderr).toBe(0);

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { listHostSubnets, overlapsAnySubnet } from '../../electron/engines/subnets.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
@@ -26,6 +27,13 @@ it('is deployed with one click, and its commands show no password', async () => 
   const [password = ''] = passwords.split(':').slice(-1);
   expect(password).toMatch(/^[0-9a-f]{32}$/);
   expect(JSON.stringify(run)).not.toContain(password);
+});
+
+it('is closed, and this machine has no address in its network', async () => {
+  const { networks } = await lab.open.engine.list(name);
+  expect(networks).toMatchObject([{ internal: true }]);
+  const hostSubnets = (await listHostSubnets()).map(({ subnet }) => subnet);
+  expect(networks.filter(({ subnet }) => overlapsAnySubnet(subnet, hostSubnets))).toEqual([]);
 });
 
 it('has all keys that the releases printed', () => expectReleasedKeys(lab.open));

@@ -39,6 +39,7 @@ describe('readRequest', () => {
         example: false,
         form: true,
         namespaces: false,
+        'open-network': false,
       },
     });
   });
@@ -60,6 +61,7 @@ describe('readRequest', () => {
         example: false,
         form: true,
         namespaces: false,
+        'open-network': false,
       },
     });
   });

@@ -98,7 +98,7 @@ export async function detectForwardingProblems(
     {
       missingAbilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
-      why: `${policyExplanation} The nodes of a closed lab cannot reach each other, and OVN's tunnels carry no traffic.`,
+      why: `${policyExplanation} The nodes of a closed lab cannot reach each other, and tunnels carry no traffic.`,
       fix: formatAcceptCommand('-i podman+ -o podman+'),
     },
   ];
