@@ -45,8 +45,8 @@ export const applicationRequest = v.strictObject({
   timeoutSeconds: v.exactOptional(
     v.pipe(v.number(), v.minValue(applicationTimeoutSeconds.min), v.maxValue(applicationTimeoutSeconds.max)),
   ),
-  /** Whether it only passes if it has met every fault of the experiment. */
-  needsAllFaults: v.exactOptional(v.literal(true)),
+  /** Set if it passes although it has exited before a later fault of the experiment. It must still meet the first. */
+  allowsMissedFaults: v.exactOptional(v.literal(true)),
   /** Sent when its input is closed after the faults. */
   stopSignal: v.exactOptional(v.picklist(stopSignals)),
 });

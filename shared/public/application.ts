@@ -44,8 +44,8 @@ export interface Application {
   readonly command: string;
   /**
    * `passed` or `failed`: it has exited with 0 or another code. `hung`: it still ran at its time limit. `not-ready`: it
-   * did not get ready in time. `ended-early`: it exited before the first fault, or with 0 before any fault of a run
-   * with `--all-faults`. `interrupted`: it was removed first.
+   * did not get ready in time. `ended-early`: it exited before the first fault, or with 0 before a later one without
+   * `--allow-missed-faults`. `interrupted`: it was removed first.
    */
   readonly outcome: 'passed' | 'failed' | 'hung' | 'not-ready' | 'ended-early' | 'interrupted' | null;
   /** The outcome in a sentence. */

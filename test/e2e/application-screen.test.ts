@@ -70,9 +70,9 @@ test('the Test sheet starts an experiment with an application, and its panel sho
   await sheet.getByLabel('Signal to send').fill('KILL');
   await expect(start).toBeDisabled();
   await sheet.getByLabel('Signal to send').fill('term');
-  await sheet.getByLabel('Fail if it misses a fault').check();
+  await sheet.getByLabel('Pass if it misses a fault').check();
   await expect(sheet).toContainText(
-    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s --all-faults --stop-signal SIGTERM -- npm test',
+    '--env GREETING --env PGHOST= --during split-brain --ready connected --timeout 300s --allow-missed-faults --stop-signal SIGTERM -- npm test',
   );
   await expect(sheet).toContainText('What your application writes meanwhile can be lost');
   await expectAccessible(page, 'the form of an application');
@@ -88,7 +88,7 @@ test('the Test sheet starts an experiment with an application, and its panel sho
         command: ['npm', 'test'],
         ready: 'connected',
         variables: ['GREETING=a b', 'PGHOST='],
-        needsAllFaults: true,
+        allowsMissedFaults: true,
         stopSignal: 'SIGTERM',
       },
     });

@@ -242,8 +242,8 @@ export function defineRunSuite(lab: string, getSharedFolder: () => Promise<strin
   );
 
   test.for([
-    [[], 0, 'passed'],
-    [['--all-faults'], 1, 'ended-early'],
+    [['--allow-missed-faults'], 0, 'passed'],
+    [[], 1, 'ended-early'],
   ] as const)(
     'an application that misses a fault with the options %j exits with %i',
     long,

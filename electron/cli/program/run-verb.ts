@@ -38,7 +38,8 @@ export function addRunVerb(program: Command, runner: CommandRunner): void {
       '--ready <text>',
       'start the faults after a line with this text or regular expression, in which a tag such as [READY] is text; default: at once',
     )
-    .option('--all-faults', 'fail if the application exits before it has met every fault')
+    .option('--all-faults', 'fail if the application exits before it has met every fault; the default')
+    .option('--allow-missed-faults', 'pass even if the application exits with 0 before a later fault')
     .option(
       '--stop-signal <signal>',
       'after the faults, also send this signal, such as TERM, to a server that ignores its input',

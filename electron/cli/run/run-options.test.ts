@@ -28,10 +28,20 @@ it.each(['SIGTERM', 'term', '15'])('reads `--stop-signal %s`', async (stopSignal
 });
 
 it.each([
+  [{}, undefined],
+  [{ allFaults: true }, undefined],
+  [{ allowMissedFaults: true }, true],
+] as const)('with %j, allows missed faults: %s', async (options, expected) => {
+  expect((await readWith({ seed: '1', ...options })).request.allowsMissedFaults).toBe(expected);
+});
+
+it.each([
   [{ seed: '1', stopSignal: 'KILL' }, '"KILL" is not a signal that asks an application to exit.'],
   [{ seed: '1', stopSignal: '' }, '"" is not a signal'],
   [{ stopSignal: 'TERM' }, '--stop-signal needs --during.'],
   [{ allFaults: true }, '--all-faults needs --during.'],
+  [{ allowMissedFaults: true }, '--allow-missed-faults needs --during.'],
+  [{ seed: '1', allFaults: true, allowMissedFaults: true }, 'contradict each other'],
 ] as const)('refuses %j', async (options, message) => {
   await expect(readWith(options)).rejects.toThrow(message);
 });

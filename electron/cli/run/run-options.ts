@@ -32,7 +32,9 @@ export interface RunOptions
   readonly seed?: string;
   readonly ready?: string;
   readonly timeout?: string;
+  /** The default, which released scripts name. */
   readonly allFaults?: true;
+  readonly allowMissedFaults?: true;
   readonly stopSignal?: string;
   readonly force?: true;
   /** The values of `--set`, for a temporary lab. */
@@ -52,13 +54,26 @@ export async function readRunOptions(
   options: RunOptions,
   isLabTemporary: boolean,
 ): Promise<{ readonly request: ApplicationRequest; readonly source: ExperimentSource | null }> {
-  const { image, name, zone, ready, during, seed, timeout, allFaults, stopSignal, html, force } = options;
-  const experimentOptions = { ready, 'all-faults': allFaults, 'stop-signal': stopSignal, html, force };
+  const { image, name, zone, ready, during, seed, timeout, allFaults, allowMissedFaults, stopSignal, html, force } =
+    options;
+  const experimentOptions = {
+    ready,
+    'all-faults': allFaults,
+    'allow-missed-faults': allowMissedFaults,
+    'stop-signal': stopSignal,
+    html,
+    force,
+  };
   const [optionWithoutExperiment] = Object.entries(experimentOptions).find(([, value]) => value !== undefined) ?? [];
   if (during === undefined && seed === undefined && optionWithoutExperiment !== undefined)
     throw new LabError('input/invalid', `--${optionWithoutExperiment} needs --during.`, {
       field: optionWithoutExperiment,
       fix: '`quorate experiment` lists the built-in experiments.',
+    });
+  if (allFaults && allowMissedFaults)
+    throw new LabError('input/invalid', '--all-faults and --allow-missed-faults contradict each other.', {
+      field: 'allow-missed-faults',
+      fix: 'Leave one of them out.',
     });
   const field = (['set', 'package', 'layer', 'config', 'data'] as const).find((key) => (options[key]?.length ?? 0) > 0);
   if (!isLabTemporary && field !== undefined)
@@ -74,7 +89,7 @@ export async function readRunOptions(
     ...(zone !== undefined && { zone }),
     ...(ready !== undefined && { ready }),
     ...(timeout !== undefined && { timeoutSeconds: parseOptionAmount('timeout', timeout, applicationTimeoutRange) }),
-    ...(allFaults && { needsAllFaults: allFaults }),
+    ...(allowMissedFaults && { allowsMissedFaults: allowMissedFaults }),
     ...(stopSignal !== undefined && { stopSignal: requireStopSignal(stopSignal) }),
   };
   const source = await resolveExperimentSource(during, seed);

@@ -17,7 +17,7 @@ import { deferred } from '../../lib/deferred.ts';
 import { maskSecrets } from '../../lib/secrets/mask-secrets.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
 import { createClientNode, inheritLinkFaults, type ClientDependencies, type PlannedClient } from './client-node.ts';
-import { listMissedFaults, summariseOutcome } from './outcome.ts';
+import { judgeMissedFaults, listMissedFaults, summariseOutcome } from './outcome.ts';
 import { OutputPauses } from './output-pauses.ts';
 import { OutputRecorder } from './output-recorder.ts';
 import { createReadyTest } from './read-request.ts';
@@ -176,11 +176,11 @@ export class Application {
   /** Returns what the application has done so far, or null if it has not started. @param originAt default: its start */
   buildReport(originAt = this.#startedAt): ApplicationReport | null {
     if (this.#startedAt === null || originAt === null) return null;
-    const { image, command, ready, needsAllFaults, stopSignal } = this.planned.request;
+    const { image, command, ready, allowsMissedFaults, stopSignal } = this.planned.request;
     const { at: endedAt = null, exitCode = null, outcome: ownOutcome = null } = this.#end ?? {};
     const faults = this.#listFaults();
     const missedFaults = this.#end === null ? [] : listMissedFaults(this.#end, faults);
-    const outcome = needsAllFaults && ownOutcome === 'passed' && missedFaults.length > 0 ? 'ended-early' : ownOutcome;
+    const outcome = judgeMissedFaults(ownOutcome, missedFaults, allowsMissedFaults);
     const toRelative = <S extends { from: Millis; to: Millis }>(span: S) => ({
       ...span,
       from: span.from - originAt,

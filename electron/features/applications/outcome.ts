@@ -46,6 +46,14 @@ export function listMissedFaults(
   return faults.filter((fault) => countsFrom(fault) > at).map(({ title }) => title);
 }
 
+/** Returns an application's outcome in its experiment: a success does not count if it has missed a fault. */
+export const judgeMissedFaults = (
+  ownOutcome: ApplicationOutcome | null,
+  missedFaults: readonly string[],
+  allowsMissedFaults = false,
+): ApplicationOutcome | null =>
+  ownOutcome === 'passed' && missedFaults.length > 0 && !allowsMissedFaults ? 'ended-early' : ownOutcome;
+
 /** States how an application has ended, in a sentence without a full stop. */
 export function summariseOutcome(
   outcome: ApplicationOutcome,

@@ -41,7 +41,10 @@
           {#if error !== undefined}<p id="{id}-{field}-error" class="c-danger t12">{error}</p>{/if}
         </div>
       {/each}
-      <label class="all-faults"><input type="checkbox" bind:checked={form.needsAllFaults} /> {words.allFaults}</label>
+      <label class="missed-faults">
+        <input type="checkbox" bind:checked={form.allowsMissedFaults} />
+        {words.allowMissedFaults}
+      </label>
     </div>
   {/if}
 </div>
@@ -63,7 +66,7 @@
     gap: 2px;
     align-content: start;
   }
-  .all-faults {
+  .missed-faults {
     align-self: start;
     margin-top: 22px;
   }

@@ -24,7 +24,7 @@ export interface ApplicationForm {
   variables: string;
   /** As `kill` takes it, e.g. `TERM`. */
   stopSignal: string;
-  needsAllFaults: boolean;
+  allowsMissedFaults: boolean;
 }
 
 /** The form before anything is typed. */
@@ -37,7 +37,7 @@ export const emptyApplicationForm: Readonly<ApplicationForm> = {
   folder: '',
   variables: '',
   stopSignal: '',
-  needsAllFaults: false,
+  allowsMissedFaults: false,
 };
 
 const splitWords = (line: string) => (line.trim() === '' ? [] : parseArguments(line.trim()));
@@ -67,7 +67,7 @@ export function parseApplicationForm({
   folder,
   variables,
   stopSignal: typedSignal,
-  needsAllFaults,
+  allowsMissedFaults,
 }: ApplicationForm): ParsedApplicationForm {
   const [argv, assignments] = [splitWords(command), splitWords(variables)];
   const areAssignmentsValid = assignments?.every((text) => /^[^\s=]+=/.test(text)) === true;
@@ -92,7 +92,7 @@ export function parseApplicationForm({
     ...(ready !== '' && { ready }),
     ...(limit !== null && 'value' in limit && { timeoutSeconds: limit.value }),
     ...(stopSignal !== null && { stopSignal }),
-    ...(needsAllFaults && { needsAllFaults }),
+    ...(allowsMissedFaults && { allowsMissedFaults }),
   };
   return { request, errors };
 }
@@ -111,7 +111,7 @@ export function formatRunArguments(
     ready,
     timeoutSeconds,
     stopSignal,
-    needsAllFaults,
+    allowsMissedFaults,
   }: ApplicationRequest,
   experimentArguments: readonly string[],
 ): readonly string[] {
@@ -122,7 +122,7 @@ export function formatRunArguments(
     ...experimentArguments,
     ...(ready === undefined ? [] : ['--ready', ready]),
     ...(timeoutSeconds === undefined ? [] : ['--timeout', `${timeoutSeconds}s`]),
-    ...(needsAllFaults ? ['--all-faults'] : []),
+    ...(allowsMissedFaults ? ['--allow-missed-faults'] : []),
     ...(stopSignal === undefined ? [] : ['--stop-signal', stopSignal]),
     ...(command.length === 0 ? [] : ['--', ...command]),
   ];

@@ -76,7 +76,7 @@ export const testWords = {
         variables: { title: 'More variables', placeholder: 'NAME=VALUE …' },
         stopSignal: { title: 'Signal to send after the faults', placeholder: 'None' },
       },
-      allFaults: 'Fail if it misses a fault',
+      allowMissedFaults: 'Pass if it misses a fault',
       badSignal: `Use ${formatList(stopSignals, 'or')}.`,
       needsShell: "This must be one plain command. For anything else, write sh -c '…'.",
       badVariables: 'Write each as NAME=VALUE, with quotes around spaces.',
