@@ -177,6 +177,8 @@ export interface EngineSnapshots {
    * @throws LabError 'engine/conflict' when the name is taken
    */
   begin(snapshot: SnapshotId, record: string): Promise<void>;
+  /** Replaces the record that was passed to `begin`. The saved nodes stay. */
+  replaceRecord(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
   /**

@@ -118,8 +118,8 @@ export interface ProofView extends Omit<ProofPreview, 'haltedDaemons'>, WithChan
   /** Nodes that were killed and started again. */
   readonly restarted: readonly string[];
   /**
-   * One sentence for each time that the proof restored its snapshot, which gives the reason. A restore restarts all
-   * nodes.
+   * One sentence for each time that the proof restored its snapshot, which gives the reason. Only stored reports of
+   * earlier releases have any.
    */
   readonly restores: readonly string[];
   /**
@@ -154,7 +154,7 @@ export type StoredProof = v.InferOutput<typeof storedProof>;
 export interface OpenProof {
   /** The name of the snapshot that the proof took at its start. */
   readonly snapshot: string;
-  /** Whether `quorate finish` would restore the snapshot, and so discard all later changes. */
+  /** Whether a restore of the snapshot was interrupted. */
   readonly restores: boolean;
   /** `elsewhere` means that another computer began the proof, so it is unknown whether it still runs. */
   readonly state: 'running' | 'interrupted' | 'elsewhere';

@@ -17,7 +17,7 @@ export interface Proof {
   readonly judgement: Judgement | null;
   /** Nodes that were killed and started again. */
   readonly restarted: readonly string[];
-  /** One sentence for each time that the snapshot was restored, with the reason. A restore restarts all nodes. */
+  /** Always empty, because a proof never restores its snapshot. If it keeps the snapshot, `changes` says so. */
   readonly restores: readonly string[];
   /**
    * The observed differences from the lab's initial state, a sentence each. Null until the lab has been rolled back at

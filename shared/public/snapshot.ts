@@ -19,7 +19,7 @@ export interface Snapshot {
   /** Set while the lab is being restored from it, or after such a restore was interrupted. */
   readonly restoring?: true;
   /**
-   * Set if it belongs to a proof that is still running or was interrupted. `quorate finish` restores and removes it.
+   * Set if it belongs to a proof that is still running or was interrupted. `quorate finish` ends that proof.
    */
   readonly proof?: true;
 }

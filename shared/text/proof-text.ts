@@ -23,8 +23,8 @@ export function describeProofPlan({
   const targets =
     nodes.length > 4 ? formatTargetCounts(nodes.length, zones.length) : formatList(nodes.map(describeTarget));
   return [
-    `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length + zones.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
-    'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
+    `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length + zones.length, 'the', 'each')} node again. It never restores the snapshot, but keeps it for you if the lab does not recover.`,
+    'On a killed node, daemons that you stopped or paused run again, and settings and files that are only in memory are lost. Afterwards, another node may lead.',
     ...(stoppedDaemonClauses.length === 0 ? [] : [`In this lab, ${formatList(stoppedDaemonClauses)}.`]),
   ];
 }
@@ -123,10 +123,15 @@ export function describeProofRestore({
     return [...restoreSentences, 'That restarted all nodes, so what was only in their memory is gone.'];
   if (restartedNodes.length === 0) return ['No node was restarted.'];
   const [was, their] = restartedNodes.length === 1 ? ['was', 'its'] : ['were', 'their'];
-  return [
-    `${formatList(restartedNodes)} ${was} started again, so what was only in ${their} memory is gone. The snapshot was not needed.`,
-  ];
+  return [`${formatList(restartedNodes)} ${was} started again, so what was only in ${their} memory is gone.`];
 }
+
+/** Says that a proof's snapshot was kept, and how to restore it. @param reason a clause without a full stop */
+export const describeKeptSnapshot = (
+  { lab, name }: { readonly lab: string; readonly name: string },
+  reason: string,
+): string =>
+  `The snapshot ${name} was kept, because ${reason}. It was not restored, since that erases all writes since the proof began. To do that: \`quorate snapshot restore ${lab} ${name}\``;
 
 /**
  * Returns the message and the fix for a lab whose proof has not ended. They are used both for a warning and for the
@@ -134,7 +139,7 @@ export function describeProofRestore({
  */
 export function describeOpenProof(
   lab: string,
-  { snapshot, state, restores: finishRestoresSnapshot }: OpenProof,
+  { snapshot, state, restores: wasRestoring }: OpenProof,
 ): { readonly message: string; readonly fix: string } {
   if (state === 'running')
     return {
@@ -143,6 +148,8 @@ export function describeOpenProof(
     };
   return {
     message: `A proof of ${lab} was interrupted${state === 'elsewhere' ? ', or is running on another computer' : ''}.`,
-    fix: `\`quorate finish ${lab}\` restores the lab${finishRestoresSnapshot ? ', and discards all changes since the proof began' : ''}. To keep it as it is now, remove the snapshot ${snapshot}.`,
+    fix: wasRestoring
+      ? `Its snapshot was being restored. \`quorate snapshot restore ${lab} ${snapshot}\` completes that, and erases all writes since the proof began. To keep the lab as it is now, remove the snapshot ${snapshot}.`
+      : `\`quorate finish ${lab}\` starts the nodes that it has killed, and keeps your writes. To keep the lab as it is now, remove the snapshot ${snapshot}.`,
   };
 }

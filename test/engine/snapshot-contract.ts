@@ -57,6 +57,14 @@ export function testSnapshots(fixture: ContractLab): void {
       expect((await fixture.found(restored)).labels).toMatchObject({ 'io.quorate.test': 'yes' });
     });
 
+    it('keeps its nodes when its record is replaced', async () => {
+      await createNodeWithSnapshot();
+      await fixture.engine.snapshots.replaceRecord(first, '{"a": "d"}');
+      expect(await fixture.engine.snapshots.list(lab)).toMatchObject([
+        { record: '{"a": "d"}', savedNodes: [{ node: 'node-1' }] },
+      ]);
+    });
+
     it('is listed with its record, its nodes and their size, also when its lab is gone', async () => {
       await createNodeWithSnapshot();
       await fixture.removeNodes();

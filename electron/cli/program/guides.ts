@@ -242,7 +242,8 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   prove: {
     notes: [
       'Takes a snapshot, and kills one node at a time while a test client on another node writes and reads its earlier rows back. The table compares the outcome with the headline as it was just before each kill. The exit code is 1 if the headline promised too much.',
-      'Each node is started again afterwards, even after Ctrl-C. If the lab does not recover from that, the snapshot is restored. If Quorate itself is killed, `quorate finish` restores the lab. A snapshot holds disks, not processes: daemons that you stopped or paused run again afterwards. The result lists such differences.',
+      'Each node is started again afterwards, even after Ctrl-C. If Quorate itself is killed, `quorate finish` starts it. Afterwards another node may lead, and daemons that you stopped or paused run again. The result lists such differences.',
+      'A proof never restores its snapshot, since that would erase what you write meanwhile. It keeps the snapshot for you if writes were lost or the lab has not recovered, and otherwise removes it.',
     ],
     examples: {
       'prove demo': 'try every node',
@@ -264,13 +265,13 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   run: {
     notes: [
       "The container gets the variables that the cluster's drivers read, such as `PGHOST`. `partition`, `link`, `capture` and `logs` can name it. In a partition, it stays with the majority unless it is named.",
-      'With `--during`, its standard input is closed when the faults have ended, and its exit code is the verdict. If it hangs, never gets ready, or exits before the first fault, that is a failure too. With `--all-faults`, so is an exit before any later fault.',
+      'With `--during`, its standard input is closed when the faults have ended, and its exit code is the verdict. If it hangs, never gets ready, or exits before it has met every fault, that is a failure too. With `--allow-missed-faults`, it only has to meet the first.',
       'With a lab file, the lab is deployed first and destroyed afterwards. If Quorate is killed, the next `quorate run` removes what this one has left.',
     ],
     examples: {
       'run demo --image shop-tests -- env': 'print the variables that an application gets',
       'run demo --image node:22 --mount . -- npm test': 'run the tests in this folder against the lab',
-      'run ha.quorate.yaml --image shop-tests --during split-brain --ready connected --all-faults -- npm test':
+      'run ha.quorate.yaml --image shop-tests --during split-brain --ready connected -- npm test':
         'deploy a lab, and test a failover',
     },
   },

@@ -97,7 +97,7 @@ async function listWarnings(cli: CliContext, { view, actions, repair }: ChosenRe
   const { remedy, risk } = repair;
   const risks = risk === undefined ? [] : [risk];
   if (isNodeRemoval(remedy)) return risk === undefined ? [`The data of ${remedy.node} is deleted.`] : risks;
-  // Finishing a proof can restore its snapshot. The app shows the warning that says so beside the button.
+  // The app shows what finishing a proof does in the warning beside the button.
   if (remedy.do === 'finish')
     return view.warnings.flatMap(({ code, message, fix = '' }) =>
       code === 'proof/interrupted' ? `${message} ${fix}`.trim() : [],

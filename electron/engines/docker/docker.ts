@@ -58,7 +58,13 @@ import { execInNode } from '../commands/exec.ts';
 import { stageNode } from './stage-node.ts';
 import { createStaggeredScheduler } from './staggered.ts';
 import { ContainerStatsReader } from './stats.ts';
-import { beginSnapshot, listSnapshots, markSnapshotOperation, removeSnapshot } from './snapshots.ts';
+import {
+  beginSnapshot,
+  replaceSnapshotRecord,
+  listSnapshots,
+  markSnapshotOperation,
+  removeSnapshot,
+} from './snapshots.ts';
 import { removeVolume, listLabVolumes } from './volumes.ts';
 import { buildAndTidySteps } from './build-steps.ts';
 import { carryNode } from './carry-node.ts';
@@ -204,6 +210,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     volumes: { list: (lab) => listLabVolumes(api, lab), remove: (name) => removeVolume(api, name) },
     snapshots: {
       begin: (snapshot, record) => beginSnapshot(api, snapshot, record),
+      replaceRecord: (snapshot, record) => replaceSnapshotRecord(api, snapshot, record),
       save: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
       // Only Docker stages nodes. On Podman, a node is saved while it is paused.
       stage: async (id, snapshot, signal) => (kind === 'docker' ? stageNode(api, id, snapshot, signal) : null),

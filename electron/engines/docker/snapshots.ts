@@ -30,11 +30,20 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
   const existing = await listSnapshots(api, snapshot.lab);
   if (existing.some(({ name }) => name === snapshot.name))
     throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
-  await createVolume(api, getRecordVolumeName(snapshot), {
+  await createRecordVolume(api, snapshot, record);
+}
+
+/** Replaces a snapshot's record. The labels of a volume cannot be changed, so the volume is created again. */
+export async function replaceSnapshotRecord(api: DockerApi, snapshot: SnapshotId, record: string): Promise<void> {
+  await removeVolume(api, getRecordVolumeName(snapshot));
+  await createRecordVolume(api, snapshot, record);
+}
+
+const createRecordVolume = (api: DockerApi, snapshot: SnapshotId, record: string): Promise<unknown> =>
+  createVolume(api, getRecordVolumeName(snapshot), {
     ...buildSnapshotLabels(snapshot),
     [labelKeys.snapshotRecord]: record,
   });
-}
 
 /**
  * Lists the snapshots of one lab or all labs, by grouping their labelled volumes and images.

@@ -8,7 +8,15 @@ import type { IncusApi } from './api.ts';
 import { getInstanceType } from './instance-body.ts';
 import { findInstance, isMachineId, getInstanceName, readAddressesByNetwork } from './instance.ts';
 import { getVolumeDeviceName } from './machines.ts';
-import { createRecord, findRecord, nullIfNotFound, listRecords, removeRecord, type IncusRecord } from './records.ts';
+import {
+  createRecord,
+  findRecord,
+  nullIfNotFound,
+  listRecords,
+  removeRecord,
+  updateRecordFacts,
+  type IncusRecord,
+} from './records.ts';
 import { getSavedInstanceName } from './saved-instance.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
@@ -46,6 +54,10 @@ export class ClusterSnapshots {
       facts,
       labels: buildSnapshotLabels(snapshot),
     });
+  }
+
+  replaceRecord(snapshot: SnapshotId, description: string): Promise<void> {
+    return updateRecordFacts(this.api, getRecordVolumeName(snapshot), { text: description });
   }
 
   /** Incus can only copy a node as a whole, so it is saved while it is paused. */

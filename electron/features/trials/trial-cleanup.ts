@@ -15,6 +15,7 @@ import { isProofSnapshot, needsSnapshotRestore } from '../../core/runs/snapshots
 import { buildRemoveProofSnapshotStep } from '../../core/runs/snapshots/restore.ts';
 import { recreateMissingNodes } from '../../core/runs/recovery/finish.ts';
 import { planReplace } from '../../core/runs/replace-member.ts';
+import { planEarlierProofCleanup } from './proof/earlier-proofs.ts';
 import { TrialDisks } from './faults/trial-disks.ts';
 
 /**
@@ -29,6 +30,8 @@ export async function planTrialCleanup(
   openTrials: OpenTrials,
   labName: string,
 ): Promise<RunPlan | null> {
+  const earlierProofCleanup = await planEarlierProofCleanup(deps, labName);
+  if (earlierProofCleanup !== null) return earlierProofCleanup;
   const openTrial = await openTrials.find(labName, () => deps.labs.requireResources(labName));
   if (openTrial === null) return null;
   // A recipe test runs the remedies that its lab suggests, and `finish` can be one. It must not end the test itself.

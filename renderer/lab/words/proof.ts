@@ -21,7 +21,7 @@ export const proofWords = {
     close: 'Close the proof',
     cancel: {
       title: 'Cancel the proof?',
-      lead: 'The killed node is started again first. Only if the lab does not recover is its snapshot restored, which can take a few minutes. The results so far are kept.',
+      lead: 'The killed node is started again first. The results so far are kept.',
       confirmTitle: 'Cancel and repair',
     },
   },

@@ -244,6 +244,7 @@ export class FakeEngine implements Engine, Engines {
       this.callLog.run('beginSnapshot', [snapshot.lab, snapshot.name], () =>
         this.storedSnapshots.begin(snapshot, record),
       ),
+    replaceRecord: async (snapshot, record) => this.storedSnapshots.replaceRecord(snapshot, record),
     save: (id, snapshot, signal) =>
       this.runNodeCall('saveNode', id, [snapshot.name], (node) => {
         assertFakeCallNotCancelled(signal);

@@ -27,6 +27,11 @@ export class FakeSnapshots {
     this.snapshots.set(key, { lab, name, record, disks: new Map() });
   }
 
+  replaceRecord({ lab, name }: SnapshotId, record: string): void {
+    const stored = this.snapshots.get(`${lab} ${name}`);
+    if (stored !== undefined) this.snapshots.set(`${lab} ${name}`, { ...stored, record });
+  }
+
   save({ spec, files }: Pick<FakeNode, 'spec' | 'files'>, { lab, name }: SnapshotId): void {
     this.snapshots.get(`${lab} ${name}`)?.disks.set(spec.node, new Map(files));
   }

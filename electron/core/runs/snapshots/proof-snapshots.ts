@@ -2,27 +2,40 @@ import { hostname } from 'node:os';
 import { LabError } from '../../../../shared/errors.ts';
 import type { OpenProof } from '../../../../shared/model/proof.ts';
 import { describeOpenProof } from '../../../../shared/text/proof-text.ts';
-import type { Engines } from '../../../engines/engine.ts';
-import type { FoundSnapshot } from '../../../engines/found-resources.ts';
+import type { Engine, Engines } from '../../../engines/engine.ts';
+import type { FoundSnapshot, SnapshotId } from '../../../engines/found-resources.ts';
 import { isOwnerRunning } from '../../../lib/process-liveness.ts';
-import { parseSnapshotRecord } from './record.ts';
+import type { StepOf } from '../../steps/step.ts';
+import { parseSnapshotRecord, requireSnapshotRecord } from './record.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
 
 /**
- * Whether a proof took this snapshot. If so, the proof has not finished, because it removes its snapshot at the end.
+ * Whether a proof took this snapshot. If so, the proof has not finished, because at its end it removes the snapshot,
+ * or makes it an ordinary one.
  */
 export const isProofSnapshot = ({ record }: FoundSnapshot): boolean => parseSnapshotRecord(record)?.proof !== undefined;
 
-/**
- * Whether `quorate finish` must restore this snapshot. It must if a restore was interrupted, or if the snapshot belongs
- * to a proof that did not record its kills, as in earlier releases. Nothing else can undo such a proof.
- */
-export const needsSnapshotRestore = ({ record, operationInProgress }: FoundSnapshot): boolean => {
-  const proof = parseSnapshotRecord(record)?.proof;
-  const hasUnrecordedKills = proof !== undefined && proof.notesKills !== true;
-  return operationInProgress === 'restore' || hasUnrecordedKills;
-};
+/** Whether a restore of this snapshot was interrupted. */
+export const needsSnapshotRestore = ({ operationInProgress }: FoundSnapshot): boolean =>
+  operationInProgress === 'restore';
+
+/** Builds the step that ends a proof by turning its snapshot into an ordinary one, which only the user restores. */
+export function buildKeepProofSnapshotStep({ snapshots }: Pick<Engine, 'snapshots'>, id: SnapshotId): StepOf<'work'> {
+  const { lab, name } = id;
+  return {
+    kind: 'work',
+    id: `keep-snapshot:${name}`,
+    title: `Keep the snapshot ${name}, without restoring it`,
+    timeout: 120_000,
+    commandLines: [],
+    run: async () => {
+      const found = (await snapshots.list(lab, { skipsSavedNodes: true })).find((one) => one.name === name);
+      const record = requireSnapshotRecord(lab, name, found?.record ?? null);
+      await snapshots.replaceRecord(id, JSON.stringify({ ...record, proof: undefined }));
+    },
+  };
+}
 
 /**
  * Finds the unfinished proof of a lab through its snapshot, or returns null. Call it only while this process has no run
@@ -40,8 +53,8 @@ export async function findOpenProof(engine: SnapshotEngine, lab: string): Promis
 }
 
 /**
- * Refuses a change while a proof is unfinished. Ending a proof can restore its snapshot, which would discard the
- * change.
+ * Refuses a change while a proof is unfinished. The proof may have left a node stopped, which the change
+ * would take for the lab's real state.
  * @param onlyInState `quorate finish` passes `running`, because it ends an interrupted proof itself
  * @throws LabError 'lab/busy'
  */

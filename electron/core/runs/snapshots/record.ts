@@ -41,7 +41,7 @@ export interface SnapshotRecord {
   readonly taker?: OwnerProcess;
   /**
    * Set if a proof took the snapshot: the process that runs the proof, and removes the snapshot when it ends. If
-   * `notesKills` is set, `quorate finish` can undo the proof's kills without restoring the snapshot.
+   * `notesKills` is set, the proof has a trial record, which tells `quorate finish` the nodes that it has killed.
    */
   readonly proof?: { readonly host: string; readonly pid: number; readonly notesKills?: true };
 }

@@ -1,21 +1,13 @@
 import { expect, it } from 'vitest';
-import type { LabView } from '../../../../shared/model/lab.ts';
 import { labView } from '../../../../test/e2e/lab/views.ts';
-import { getFakeReplication } from '../../../../test/fakes/shared/traits.ts';
-import { listLabDifferences, describePersistentChange } from './differences.ts';
+import { listLabDifferences } from './differences.ts';
 import { parseHeldDaemons } from './held-daemons.ts';
 import { judgePrediction } from '../checks/prediction.ts';
 
 const before = labView({ nodes: 3, leaders: { cluster: 1, nb: 1, sb: 1 } });
 const after = labView({ nodes: 3, leaders: { cluster: 1, nb: 2, sb: 1 } });
-const promoting = (view: LabView): LabView => ({
-  ...view,
-  databases: view.databases.map((one) => ({ ...one, ...getFakeReplication('postgres-stream') })),
-});
 
-it('a promotion needs a restore, and an election is only reported', () => {
-  expect(describePersistentChange(promoting(before), promoting(after))).toBe('node-2 took over OVN Northbound');
-  expect(describePersistentChange(before, after)).toBeNull();
+it('reports a new leader', () => {
   expect(listLabDifferences({ view: before, heldDaemons: [] }, { view: after, heldDaemons: [] })).toEqual([
     'OVN Northbound is led by node-2. It was led by node-1.',
   ]);

@@ -1,6 +1,5 @@
 import { listLabLinks } from '../../../../shared/links/reach.ts';
 import { describeLinkInput } from '../../../../shared/text/link-text.ts';
-import { hasElections } from '../../../../shared/model/replication.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
@@ -24,39 +23,6 @@ const pairDatabases = (before: LabView, after: LabView): readonly (readonly [Dat
   before.databases.flatMap((oldDatabase) =>
     after.databases.filter(({ id }) => id === oldDatabase.id).map((newDatabase) => [oldDatabase, newDatabase] as const),
   );
-
-/**
- * Describes a change that restarting the killed node will not undo, so that the proof has to restore its snapshot. Null
- * if there is none.
- * - Without elections, a promotion counts, because the promoted replica may lack some of the user's rows.
- * - With elections, a vote that moved to another node counts. A new leader does not: it has all rows, and a restore
- *   would not bring the old leader back.
- */
-export function describePersistentChange(before: LabView, after: LabView): string | null {
-  for (const [oldDatabase, newDatabase] of pairDatabases(before, after)) {
-    if (hasElections(newDatabase)) {
-      const newVoter = findNodeThatGained('votes', oldDatabase, newDatabase);
-      if (newVoter !== undefined) return `${newVoter} got a vote in ${newDatabase.title}`;
-    } else {
-      const newPrimary = findNodeThatGained('leads', oldDatabase, newDatabase);
-      if (newPrimary !== undefined) return `${newPrimary} took over ${newDatabase.title}`;
-    }
-  }
-  return null;
-}
-
-/** Finds a responding node that votes or leads now, and is known not to have done so before. */
-function findNodeThatGained(
-  role: 'votes' | 'leads',
-  oldDatabase: DatabaseView,
-  newDatabase: DatabaseView,
-): string | undefined {
-  const lackedRoleBefore = (node: string) =>
-    oldDatabase.replicas.some((replica) => replica.node === node && replica[role] === false);
-  return newDatabase.replicas.find(
-    (replica) => replica.answers && replica[role] === true && lackedRoleBefore(replica.node),
-  )?.node;
-}
 
 /**
  * Describes something that worked before the kill and does not work yet, or returns null. It checks that the lab has
@@ -117,10 +83,7 @@ export function listLabDifferences(before: ObservedLabState, after: ObservedLabS
   ];
 }
 
-/**
- * Lists the link faults that have ended. A fault with a time limit may expire during the proof, and a restore ends it
- * too.
- */
+/** Lists the link faults that have ended. A fault with a time limit may expire during the proof. */
 function listLinkChanges(before: LabView, after: LabView): readonly string[] {
   const remainingFaults = new Set(listLabLinks(after).map(describeLinkInput));
   const endedFaults = [...new Set(listLabLinks(before).map(describeLinkInput))].filter(

@@ -14,7 +14,6 @@ import { steadyWritesMs, areWritesWorking } from '../checks/writes-work.ts';
 import type { SeriesWriter } from '../clients/writer.ts';
 import { subscribeToLabViews, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
 import { rankWriterNodes } from './choose-nodes.ts';
-import { describePersistentChange } from './differences.ts';
 import {
   awaitFirstWrite,
   countLostWritesUntil,
@@ -72,7 +71,6 @@ export class KillMeasurement {
   /** The writes that were acknowledged by this time must survive the kill. */
   #mustSurviveCutoffAt: Millis = 0;
   #killedAt: Millis | null = null;
-  #persistentChange: string | null = null;
   #result: TrialResult | null = null;
 
   /**
@@ -88,7 +86,6 @@ export class KillMeasurement {
     this.#viewBeforeKill = this.#latestView = lab.view;
     const onView = (view: LabView) => {
       this.#latestView = view;
-      if (this.isKilled) this.#persistentChange ??= describePersistentChange(this.#viewBeforeKill, view);
     };
     this.#unsubscribe = subscribeToLabViews(deps, lab.request.name, onView, () => undefined);
   }
@@ -110,11 +107,6 @@ export class KillMeasurement {
 
   get isKilled(): boolean {
     return this.#killedAt !== null;
-  }
-
-  /** A description of a change that restarting the node will not undo, or null if none is known. */
-  get persistentChange(): string | null {
-    return this.#persistentChange;
   }
 
   /**
@@ -207,7 +199,6 @@ export class KillMeasurement {
         : { failureReason: writeFailure };
     // 3. Compare the outcome with the prediction.
     const [happened, why] = classifyOutcome(readBack, otherOutage);
-    if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
     this.#result = {
       ...this.target,
       ...prediction,

@@ -3,6 +3,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { RunView } from '../../../../shared/model/run.ts';
 import { ProvedLab } from '../../../../test/fakes/trials/proved-lab.ts';
+import { getFakeReplication } from '../../../../test/fakes/shared/traits.ts';
 import { findOpenProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
 
 let lab: ProvedLab;
@@ -77,7 +78,7 @@ describe('a proof', () => {
     expect(await left()).toEqual(untouched);
   });
 
-  it('finds lost writes, and restores the snapshot then', async () => {
+  it('finds lost writes, and leaves it to the user to restore the snapshot', async () => {
     const before = await ids();
     lab.answer = (down) => {
       if (down.length > 0) for (const numbers of lab.rows.values()) numbers.delete(1);
@@ -85,9 +86,23 @@ describe('a proof', () => {
     };
     const run = await prove('node-1');
     expect(table(run)).toEqual(['node-1 true lost-writes too-much']);
-    expect(run.proof?.restores).toEqual([expect.stringContaining('acknowledged writes were lost')]);
-    expect((await ids()).filter((id) => before.includes(id))).toEqual([]);
-    expect(await left()).toEqual(untouched);
+    expect(run.proof?.changes).toEqual([
+      expect.stringMatching(/was kept.*lost acknowledged writes.*snapshot restore a/),
+    ]);
+    expect([await ids(), await left()]).toEqual([before, { ...untouched, snapshots: 1 }]);
+    expect(await findOpenProof(lab.engine, 'a')).toBeNull();
+    expect(await lab.runs.listSnapshots('a')).toMatchObject([{ complete: true }]);
+  });
+
+  it('keeps the nodes, and so the writes of the user, after a standby has taken over', async () => {
+    const before = await ids();
+    lab.observe = (view) => ({
+      ...view,
+      databases: view.databases.map((one) => ({ ...one, ...getFakeReplication('postgres-stream') })),
+    });
+    const run = await prove('node-1');
+    expect(run).toMatchObject({ state: 'done', proof: { restarted: ['node-1'], restores: [] } });
+    expect([await ids(), await left()]).toEqual([before, untouched]);
   });
 
   it('counts an outage of a database that the client does not write to', async () => {
@@ -112,9 +127,11 @@ describe('a proof', () => {
     expect(run.proof?.skipped.at(-1)).toEqual({ node: 'node-2', why: 'no other node could write before the kill' });
   });
 
-  it('restores the snapshot if a write without a response could still be committed', async () => {
+  it('says so if its rows could not be removed', async () => {
+    const before = await ids();
     lab.answer = () => 'silent';
-    expect((await prove()).proof?.restores).toEqual([expect.stringContaining('rows could not be removed')]);
+    expect((await prove()).proof?.changes).toEqual([expect.stringContaining('Rows of the clients may be left')]);
+    expect([await ids(), await left()]).toEqual([before, untouched]);
   });
 
   it('leaves a stopped node alone, and shows a headline that is too careful', async () => {
@@ -142,8 +159,8 @@ describe('a proof', () => {
     expect((await prove()).proof?.changes).toEqual(['cron on node-2 is no longer stopped.']);
   });
 
-  it('judges each kill by the headline of that moment, and restores a lab that stays worse', async () => {
-    const [first] = await ids();
+  it('judges each kill by the headline of that moment, and keeps the snapshot of a lab that stays worse', async () => {
+    const before = await ids();
     let wasKilled = false;
     lab.observe = (view) => {
       wasKilled ||= view.nodes.some(({ state }) => state !== 'running');
@@ -151,8 +168,11 @@ describe('a proof', () => {
     };
     const run = await prove('node-2', 'node-3');
     expect(table(run)).toEqual(['node-2 true other-outage too-much', 'node-3 false other-outage right']);
-    expect(run.proof?.changes).toEqual([expect.stringContaining('It was "Can lose any 1 node"')]);
-    expect(await ids()).not.toContain(first);
+    expect(run.proof?.changes).toEqual([
+      expect.stringContaining('It was "Can lose any 1 node"'),
+      expect.stringContaining('did not recover from the kill of node-2'),
+    ]);
+    expect([await ids(), await left()]).toEqual([before, { ...untouched, snapshots: 1 }]);
   });
 });
 
@@ -205,6 +225,20 @@ describe('a proof that does not end', () => {
       expect(lab.stores.records.byLab.size).toBe(0);
     },
   );
+
+  it('is not restored by finish if an earlier release was killed at the start of its restore', async () => {
+    const before = await ids();
+    await lab.follow(await start(), 'watch:node-2');
+    vi.clearAllTimers();
+    lab.newBackend();
+    const [snapshot = expect.fail('There is no snapshot.')] = await lab.engine.snapshots.list('a');
+    await lab.engine.snapshots.markOperation(snapshot, 'restore');
+    await expect(lab.runs.finish('a')).rejects.toMatchObject({
+      reason: 'loses-data',
+      fix: expect.stringContaining(`quorate snapshot restore a ${snapshot.name}`) as string,
+    });
+    expect(await ids()).toEqual(before);
+  });
 
   it('is only resumed by finish if it was killed while it took its snapshot', async () => {
     await stop('node-3');

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { toWireError } from '../../../../shared/errors.ts';
-import { hasElections } from '../../../../shared/model/replication.ts';
+import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import {
   findWorstJudgement,
@@ -10,33 +9,28 @@ import {
   type SkippedNode,
 } from '../../../../shared/model/proof.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
-import { formatTrialCells } from '../../../../shared/text/proof-text.ts';
+import { describeKeptSnapshot, formatTrialCells } from '../../../../shared/text/proof-text.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { SnapshotId } from '../../../engines/found-resources.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
-import { refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
-import { buildRemoveProofSnapshotStep, planRestoreUntilNodesRun } from '../../../core/runs/snapshots/restore.ts';
+import { buildKeepProofSnapshotStep, refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
+import { buildRemoveProofSnapshotStep } from '../../../core/runs/snapshots/restore.ts';
 import { buildTakeSnapshotStep } from '../../../core/runs/snapshots/take.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
 import { ConditionWaiter } from '../condition-waiter.ts';
 import { getIdleHeadline, waitForStableHeadline } from '../checks/prediction.ts';
-import { buildFaultGuardSteps } from '../faults/guard.ts';
+import { buildFaultGuardSteps, waitUntilSafeToEndFaults } from '../faults/guard.ts';
 import { createTrialRecord, type OpenTrials } from '../open-trials.ts';
 import { readChangedTimers } from '../read-timers.ts';
 import type { Results } from '../results.ts';
 import { runTrial, buildTrialRunPlan, type TrialConductor } from '../run-trial.ts';
 import { workStep, type TrialStage } from '../trial-stage.ts';
-import { listServingNodes, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
-import { Trial } from '../trial.ts';
-import {
-  listLabDifferences,
-  describeIncompleteRecovery,
-  describeRemainingOutage,
-  type ObservedLabState,
-} from './differences.ts';
+import { listServingNodes, type TrialLab } from '../trial-lab.ts';
+import { describeRollbackFailure, Trial } from '../trial.ts';
+import { listLabDifferences, describeIncompleteRecovery, type ObservedLabState } from './differences.ts';
 import { findStoppedOrPausedDaemons } from './held-daemons.ts';
 import { KillMeasurement } from './kill-measurement.ts';
 import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
@@ -47,7 +41,6 @@ const durationsMs = {
   /** How long a headline must be unchanged to count as stable. */
   stableHeadline: 2000,
   recoveryAfterStartTimeout: 90_000,
-  recoveryAfterRestoreTimeout: 180_000,
   reconnectTimeout: 30_000,
   reconnectPollInterval: 500,
 } as const;
@@ -75,10 +68,10 @@ export async function planProof(
  * Runs a proof: reads the headline, runs the guard, takes a snapshot, runs one *kill trial* for each node, and finally
  * removes the snapshot and compares the lab with its initial state. A kill trial writes from another node, kills the
  * node, checks the writes against the headline, and brings the lab back.
- * To bring the lab back, the proof prefers to restart the killed node. Restoring the snapshot is the last resort,
- * because it restarts all nodes, and so undoes whatever the user has stopped or paused in them. It is needed after a
- * *persistent change*, which no restart undoes: a standby was promoted, a vote moved to another node, or acknowledged
- * writes were lost.
+ *
+ * The proof never restores the snapshot. The user's clients can write at any time, and no recipe can hold back or carry
+ * over their writes for the whole lab. A failover therefore stays, and the killed node returns as a follower. If the
+ * kills have damaged the lab, the snapshot is kept, so that the user can choose to go back.
  */
 class ProofRun implements TrialConductor {
   view: ProofView;
@@ -87,6 +80,10 @@ class ProofRun implements TrialConductor {
   #initialState: (ObservedLabState & { readonly viewFromNewObservers: LabView }) | null = null;
   /** False while a kill trial or the removal of the snapshot is unfinished. */
   #isRolledBack = true;
+  /** The first damage that a kill has done, as a clause. Null if there is none, so that the snapshot is not needed. */
+  #damage: string | null = null;
+  /** Why rows of the test client may be left in the database, or null. */
+  #rowRemovalFailure: string | null = null;
 
   /** @param parameters `limit` is the time in seconds within which writes must work again after a kill */
   constructor(
@@ -121,9 +118,9 @@ class ProofRun implements TrialConductor {
     });
     const lab = await readLabWithWarnings(deps, stage.lab);
     this.#updateView(await readChangedTimers(deps, lab));
-    await stage.runSteps(this.#buildGuardSteps(lab));
+    await stage.runSteps(this.#buildGuardSteps(lab, this.view.nodes));
     // The snapshot names this process as its owner, for `quorate finish` after an interruption. `notesKills` tells that
-    // command that the proof records its kills, so it can undo them without a restore. `at` is the present time, and
+    // command that the proof records its kills, so it knows which nodes to start. `at` is the present time, and
     // becomes the proof's start time.
     const { at, ...owner } = thisProcess();
     this.#updateView({ at });
@@ -132,6 +129,8 @@ class ProofRun implements TrialConductor {
       for (const node of this.view.nodes) {
         const didWritesFailBeforeKill = this.view.trials.some(({ happened }) => happened === 'no-first-write');
         if (didWritesFailBeforeKill) this.#skip({ node, why: 'clients cannot write' });
+        else if (!(await this.#isStillSafe(stage, node)))
+          this.#skip({ node, why: 'the lab has changed, and this kill could lose your data' });
         else await this.#runKillTrial(stage, node);
       }
       this.#updateView({ judgement: findWorstJudgement(this.view.trials) });
@@ -142,12 +141,9 @@ class ProofRun implements TrialConductor {
     }
   }
 
-  /**
-   * Builds the steps of the guard. It assumes that all servers crash, because any proof can end with a restore, which
-   * restarts them.
-   */
-  #buildGuardSteps(lab: TrialLab) {
-    const nodesToKill = expandZones(lab.view, this.view.nodes);
+  /** Builds the steps of the guard, for the kills of these nodes and zones. */
+  #buildGuardSteps(lab: TrialLab, targets: readonly string[]) {
+    const nodesToKill = expandZones(lab.view, targets);
     return buildFaultGuardSteps(
       lab,
       {
@@ -159,10 +155,19 @@ class ProofRun implements TrialConductor {
     );
   }
 
-  /**
-   * Runs one kill trial, and brings the lab back. It restores the snapshot after a persistent change, if
-   * restarting the node does not help, or if the test rows cannot be removed.
-   */
+  /** Runs the guard again if an earlier kill has damaged the lab, which outdates its first answer. */
+  async #isStillSafe(stage: TrialStage, node: string): Promise<boolean> {
+    if (this.#damage === null) return true;
+    try {
+      await stage.runSteps(this.#buildGuardSteps(await readLabWithWarnings(stage.deps, stage.lab), [node]));
+      return true;
+    } catch (error) {
+      if (error instanceof LabError && error.reason === 'loses-data') return false;
+      throw error;
+    }
+  }
+
+  /** Runs one kill trial, and starts the node again. @throws LabError, also if the node stays stopped */
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
     const { deps } = stage;
     this.#updateView({ current: node });
@@ -177,33 +182,25 @@ class ProofRun implements TrialConductor {
     const trial = new Trial(deps, lab, record, this.stores.openTrials);
     const zoneNodes = this.view.zones?.find(({ name }) => name === node)?.nodes;
     const measurement = new KillMeasurement(deps, lab, { node, ...(zoneNodes && { zoneNodes }) }, trial);
-    /** The reason why only restoring the snapshot brings the lab back, or null. */
-    let restoreReason: string | null = null;
-    this.#isRolledBack = false;
-    try {
-      // `runTrial` calls these three in order, and the last two even if the first fails.
-      await runTrial(stage, trial, {
+    // `runTrial` calls `endFaults` and removes the rows even if the schedule fails.
+    const [outcome] = await Promise.allSettled([
+      runTrial(stage, trial, {
         runSchedule: () => this.#killAndMeasure(stage, trial, measurement),
-        endFaults: async () => {
-          restoreReason = measurement.persistentChange;
-          if (restoreReason === null && measurement.isKilled)
-            restoreReason = await this.#restartNode(stage, trial, measurement);
-          const isLabBack = restoreReason === null;
-          return isLabBack;
-        },
-        // A restore discards the test rows anyway.
-        shouldRemoveRows: () => restoreReason === null && trial.clients.writers.length > 0,
-      });
-    } finally {
-      measurement.close();
-      const hasRollbackFailures = trial.rollbackFailures.length > 0;
-      if (hasRollbackFailures || hasWrittenToSeveralServers(trial))
-        restoreReason ??= "the test client's rows could not be removed";
-      const reason: string | null = restoreReason;
-      if (reason !== null) await stage.runUncancellable(() => this.#restore(stage, node, reason));
-      await this.stores.openTrials.removeRecord(stage.lab, record.id);
-      this.#isRolledBack = true;
-    }
+        endFaults: async (attempt) =>
+          !measurement.isKilled ||
+          attempt(`${node} was not started again`, () => this.#restartNode(stage, trial, measurement)),
+        shouldRemoveRows: () => trial.clients.writers.length > 0,
+        mayLeaveRows: () => true,
+      }),
+    ]);
+    measurement.close();
+    this.#isRolledBack = trial.isRolledBack;
+    const [failure] = trial.rollbackFailures;
+    // This comes before a cancellation, which would tell the user that the lab was rolled back.
+    if (failure !== undefined && !trial.isRolledBack)
+      throw new LabError('engine/refused', describeRollbackFailure(failure));
+    if (failure !== undefined) this.#rowRemovalFailure ??= describeRollbackFailure(failure);
+    if (outcome.status === 'rejected') throw outcome.reason;
   }
 
   /** Writes, kills the node and watches the writes. Then adds the result to the view, or lists the node as skipped. */
@@ -224,6 +221,8 @@ class ProofRun implements TrialConductor {
           task.note(formatTrialCells(await measurement.measureOutcome(task, this.parameters.limit)).happened),
         ),
       ]);
+    if (measurement.result?.happened === 'lost-writes')
+      this.#damage ??= `the kill of ${node} has lost acknowledged writes`;
     if (measurement.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
     else this.#updateView({ trials: [...this.view.trials, measurement.result] });
   }
@@ -231,69 +230,52 @@ class ProofRun implements TrialConductor {
   /**
    * Starts the killed node, and waits for the lab to recover. It does not reconnect the node, since the user may have
    * disconnected it.
-   * @returns why the lab is not back to its earlier state, or null
+   * @throws LabError if the node does not start, or if the guard refuses because it could overwrite newer data
    */
-  #restartNode(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<string | null> {
+  #restartNode(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<void> {
     const { node } = measurement.target;
     const killedNodes = listTargetNodes(measurement.target);
     return stage.runStep(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
-      try {
-        await trial.faults.actOnNodes(killedNodes, 'start', onCommand);
-      } catch (error) {
-        const startFailure = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
-        task.note(startFailure);
-        return startFailure;
-      }
-      this.#updateView({ restarted: [...new Set([...this.view.restarted, ...killedNodes])].toSorted(compareNames) });
-      // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
-      const unmet = (view: LabView) =>
-        measurement.persistentChange === null ? describeIncompleteRecovery(measurement.viewBeforeKill, view) : null;
-      const unmetReason = await stage.waitWithProgress(task, durationsMs.recoveryAfterStartTimeout, unmet);
-      if (unmetReason === null) return measurement.persistentChange;
-      return `the lab was not as before within ${stage.scaleTimeout(durationsMs.recoveryAfterStartTimeout) / 1000} s (${unmetReason})`;
+      const startAndWait = async (nodes: readonly string[]) => {
+        if (this.parameters.force !== true) await waitUntilSafeToEndFaults(trial, { nodes });
+        await trial.faults.actOnNodes(nodes, 'start', onCommand);
+        this.#updateView({ restarted: [...new Set([...this.view.restarted, ...nodes])].toSorted(compareNames) });
+        return stage.waitWithProgress(task, durationsMs.recoveryAfterStartTimeout, (view) =>
+          describeIncompleteRecovery(measurement.viewBeforeKill, view),
+        );
+      };
+      let unmetReason = await startAndWait(killedNodes);
+      if (unmetReason === null) return;
+      // The fencing that a kill causes can turn a node off after it has been started again.
+      const fencedNodes = (await stage.inspectLab()).nodes
+        .filter(({ name, state }) => state === 'stopped' && trial.record.broken.includes(name))
+        .map(({ name }) => name);
+      if (fencedNodes.length > 0) unmetReason = await startAndWait(fencedNodes);
+      if (unmetReason !== null) this.#damage ??= `the lab did not recover from the kill of ${node} (${unmetReason})`;
     });
   }
 
-  /** Restores the snapshot after the trial of `node`, and waits until the lab works as it did at the start. */
-  async #restore(stage: TrialStage, node: string, reason: string): Promise<void> {
-    const steps = await planRestoreUntilNodesRun(stage.deps, this.#snapshot);
-    const restoreNote = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
-    this.#updateView({ restores: [...this.view.restores, restoreNote] });
-    // A timeout is not a failure here. Some things stop working for good when their node restarts, and the proof's
-    // result lists them as changes.
-    const waitForRecovery = async (task: StepTaskContext) => {
-      await stage.waitWithProgress(task, durationsMs.recoveryAfterRestoreTimeout, (view) =>
-        describeRemainingOutage(this.#initialState?.view ?? view, view),
-      );
-    };
-    // The restore replaces all nodes, so keep the user's terminals open meanwhile.
-    const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
-    try {
-      await stage.runSteps([
-        ...steps,
-        workStep(`settled:${node}`, 'Wait until everything works as before', waitForRecovery),
-      ]);
-    } finally {
-      releaseTerminals?.();
-    }
-  }
-
-  /** Removes the snapshot, lists how the lab differs from its initial state, and stores the proof's result. */
+  /** Removes or keeps the snapshot, lists how the lab differs from its initial state, and stores the proof's result. */
   async #finish(stage: TrialStage, metadata: Parameters<Results['storeProof']>[1]): Promise<void> {
-    const { restarted, restores } = this.view;
+    const { restarted } = this.view;
+    const damage = this.#damage;
     this.#isRolledBack = false;
     this.#updateView({ current: null });
-    await stage.runSteps([buildRemoveProofSnapshotStep(stage.deps.engine, this.#snapshot)]);
+    const buildSnapshotStep = damage === null ? buildRemoveProofSnapshotStep : buildKeepProofSnapshotStep;
+    await stage.runSteps([buildSnapshotStep(stage.deps.engine, this.#snapshot)]);
     this.#isRolledBack = true;
     await stage.runStep('compare', 'Compare the lab with how it began', async (task) => {
-      const wasAnyNodeRestarted = restarted.length + restores.length > 0;
+      const leftovers = [
+        ...(this.#rowRemovalFailure === null ? [] : [this.#rowRemovalFailure]),
+        ...(damage === null ? [] : [describeKeptSnapshot(this.#snapshot, damage)]),
+      ];
       const initialState = this.#initialState;
-      if (wasAnyNodeRestarted && initialState !== null) {
+      if (restarted.length > 0 && initialState !== null) {
         const isAsBefore = await waitUntilReconnected(stage, task, initialState.viewFromNewObservers);
         // Only a lab that has not recovered can still be changing.
         const finalState = await observeLab(stage, task, isAsBefore ? 0 : durationsMs.stableHeadline);
-        this.#updateView({ changes: listLabDifferences(initialState, finalState) });
-      } else this.#updateView({ changes: [] });
+        this.#updateView({ changes: [...listLabDifferences(initialState, finalState), ...leftovers] });
+      } else this.#updateView({ changes: leftovers });
       await this.stores.results.storeProof(this.view, metadata).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
       });
@@ -338,18 +320,5 @@ function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initialV
       task.note(unmetReason ?? '');
       return unmetReason === null;
     },
-  );
-}
-
-/**
- * Whether a client may have written to several servers of a database without elections. Two primaries do not replicate
- * the removal of rows to each other, so some rows would remain. A client first writes a marker row to each server that
- * it uses, and lists those servers in `markedServers`.
- */
-function hasWrittenToSeveralServers({ lab, clients }: Trial): boolean {
-  const database = findWrittenDatabase(lab, lab.view);
-  return (
-    (database === undefined || !hasElections(database)) &&
-    clients.writers.some(({ markedServers }) => markedServers.size > 1)
   );
 }
