@@ -17,10 +17,13 @@ it('keeps every write that an old primary acknowledges while a drill brings it b
   await new Promise((resolve) =>
     child.stderr.on('data', (bytes: Buffer) => /✓.*Check what only/.test(String(bytes)) && resolve(null)),
   );
-  const write = await quorate('exec', lab.name, old, '--', 'psql', '-c', 'INSERT INTO late VALUES (1)');
+  // Some drivers begin every transaction like this, which overrides `default_transaction_read_only`.
+  const insert = 'BEGIN READ WRITE; INSERT INTO late VALUES (1); COMMIT';
+  const write = await quorate('exec', lab.name, old, '--', 'psql', '-c', insert);
   expect([write.exitCode === 0, (await ended).exitCode]).toEqual([false, 0]);
   const now = getLeaderNodeName(await lab.healthy());
   expect([now === old, await sql(old, 'SHOW default_transaction_read_only')]).toEqual([false, 'off']);
+  expect(await sql(old, 'SHOW synchronous_standby_names')).toBe('');
 });
 
 it.for(['kill', 'cut'])('finish ends a drill that was killed after its %s', async (fault) => {

@@ -2,6 +2,7 @@ import { listFailoverReadyNodes } from '../../../shared/verdict/activity.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../core/steps/step.ts';
 import type { CanarySpec, DrillRequest } from '../../core/recipes/recipe.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import { findReplica } from '../../core/recipes/manual-promotion.ts';
 import { computeDataDigest } from './user-data.ts';
 import { createPostgresTestClient } from './test-client.ts';
@@ -19,6 +20,7 @@ import { hasOnlyTestWrites } from './replicas/test-writes.ts';
 import { resumeSynchronousCommand, suspendSynchronousCommands } from './actions/synchronous.ts';
 import {
   followPrimaryCommand,
+  holdingStandbyName,
   ifDivergedCommand,
   listStandbysToRepoint,
   restartAsStandbyCommands,
@@ -101,11 +103,14 @@ export const createPostgresClientSpec = (
 
 /**
  * Returns the commands that block and unblock writes on a primary, for a switchover. The block makes new sessions
- * read-only, and libpq skips such a server. After a switchover no unblocking is needed, since the server's restart
- * as a standby removes the block.
+ * read-only, and libpq skips such a server. A client can override that, as drivers do that send `BEGIN READ WRITE`. So
+ * commits also wait for a standby that does not exist, and are not acknowledged. After a switchover no unblocking is
+ * needed, since the server's restart as a standby removes the block.
  */
 const buildWriteBlockCommands = (node: string) => ({
   block: [
+    // The last line for a setting counts, so the server's own value is back once this line is deleted.
+    editAutoConfCommand(node, `echo "synchronous_standby_names = '${holdingStandbyName}'" >>"$file"`),
     psqlCommand(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
     // Terminate the existing sessions, whose open transactions could still commit. This runs in a new session, which
     // the server only starts after the reload.
@@ -114,8 +119,15 @@ const buildWriteBlockCommands = (node: string) => ({
       "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()",
     ),
   ],
-  unblock: [psqlCommand(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
+  unblock: [
+    editAutoConfCommand(node, `sed -i /${holdingStandbyName}/d "$file"`),
+    psqlCommand(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()'),
+  ],
 });
+
+/** Builds a command that runs a shell line in which `$file` is the `postgresql.auto.conf` of the running server. */
+const editAutoConfCommand = (node: string, line: string): NodeCommand =>
+  nodeCommand(node, 'sh', '-ec', `file=$(psql -XAtc 'SHOW data_directory')/postgresql.auto.conf; ${line}`);
 
 /** Returns the nodes other than the drill's target that are running and connected, so that commands reach them. */
 const listReachableNodes = ({ view, target }: DrillRequest) =>

@@ -21,6 +21,9 @@ export const standbyLimits =
 /** Holds a server's own `postgresql.auto.conf` while `pg_rewind` or `pg_basebackup` replace it with the primary's. */
 const keptSettingsFile = '/var/lib/postgresql/postgresql.auto.conf.kept';
 
+/** The name of a standby that does not exist. The commits of a primary wait for it while its writes are held back. */
+export const holdingStandbyName = 'quorate_hold';
+
 /** Returns the name of the replication slot that Quorate gives a standby, e.g. `node_4`. */
 export const getSlotName = (node: string): string => node.replaceAll('-', '_');
 
@@ -100,7 +103,7 @@ export PGCONNECT_TIMEOUT=10
 file=postgresql.auto.conf conninfo= slot= usesSlots="current_setting('primary_slot_name') <> ''"
 show() { ${postgresBinFolder}/postgres -D ${postgresConfigFolder} -C $1; }
 copied=$(sed -E '/^(primary_|recovery_|cluster_name|listen_addresses|default_transaction_read_only)/d' $file)
-if [ -e ${keptSettingsFile} ] && sed /^default_transaction_read_only/d ${keptSettingsFile} >$file && slot=$(show primary_slot_name); then
+if [ -e ${keptSettingsFile} ] && sed '/^default_transaction_read_only/d; /${holdingStandbyName}/d' ${keptSettingsFile} >$file && slot=$(show primary_slot_name); then
   for name in ${standbyLimits}; do
     value=$(sed -n "s/^$name *= *//p" <<<"$copied" | tail -n 1 | tr -cd 0-9)
     [ "\${value:-0}" -le "$(show $name)" ] || echo "$name = $value" >>$file
