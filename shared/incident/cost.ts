@@ -50,7 +50,8 @@ function describePromotionRisk(
 
 /**
  * Returns the loss that an action declares (`loses`), if any. The exception is an unforced *rejoin*, which brings an
- * old primary back as a standby. It compares the replicas first, and is refused if it would lose the user's data.
+ * old primary back as a standby. If it can hold writes, it compares the replicas first, and is refused if it would lose the
+ * user's data.
  */
 function describeActionLoss(
   { databases }: VerdictInput,
@@ -61,6 +62,8 @@ function describeActionLoss(
   // A setting that was parsed from a command line is a string.
   const isForced = String(settings['force']) === 'true';
   if (isForced) return lossSentence ?? 'It goes on even if that erases acknowledged writes.';
+  if (action?.cannotHoldWrites === true)
+    return `It needs force, because the recipe cannot hold back the writes of ${node ?? 'the node'}, and erases those that only it has.`;
   const isRejoinAction = action?.repairs === 'old primary';
   // In a split brain, the old primary may have test writes of its own, which the comparison does not protect.
   if (isRejoinAction && databases.some((database) => getTally(database).state === 'split'))

@@ -160,6 +160,7 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
     { id: 'promote', promotes: { ends: ['responding'] } },
     { id: 'rejoin', repairs: 'old primary', loses: 'With Force, its own writes.' },
     { id: 'recover', loses: 'What only the others have.' },
+    { id: 'follow', repairs: 'old primary', cannotHoldWrites: true },
   ] as unknown as ActionInfo[];
   const dead = buildVerdictInput([activeBackup(['dead', 'backup'])], ['node-1']);
   const cost = (remedy: Remedy, lab = dead) => describeRepairCost(lab, remedy, actions);
@@ -171,6 +172,7 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
     cost(promote, buildVerdictInput([activeBackup(['active', 'backup'])])),
     cost({ do: 'remove-member', node: 'node-1' }),
   ]).toEqual([null, null, null, null]);
+  expect(cost({ ...rejoin, action: 'follow' })).toMatch(/^It needs force/);
   expect([
     cost({ do: 'start', nodes: ['node-1'], caution: 'Split brain.' }),
     cost(promote),

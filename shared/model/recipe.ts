@@ -153,6 +153,8 @@ export interface ActionInfo {
    * `quorum`: it repairs a lost quorum.
    */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
+  /** Set if it repairs an old primary without holding back its writes, and therefore needs `force`. */
+  readonly cannotHoldWrites?: true;
   /** Set for the action that promotes its node manually. */
   readonly promotes?: PromotionBehaviour;
   /** Set if it discards the replica on its node, and copies the data again. */

@@ -126,17 +126,15 @@ it('acknowledges no write between the comparison and the rejoin', async () => {
   await lab.healthy();
 });
 
-it('without holdWrites, only erases an old primary if no other client has written', async () => {
+it('without holdWrites, only erases an old primary by force', async () => {
   await deployChanged(/^ *(hold|release)Writes:.*\n/gm, '');
-  await lab.do('drill', '--restore');
-  const old = getLeaderNodeName(await lab.healthy());
-  const { ended } = startQuorate(['experiment', lab.name, 'split-brain']);
-  const others = ['node-1', 'node-2', 'node-3'].filter((node) => node !== old);
-  const write =
-    "timeout 40 sh -c 'until valkey-cli -e SET mine 1 || valkey-cli EXISTS mine | grep -x 1; do sleep 0.1; done'";
-  await Promise.all(others.map((node) => lab.on(node, write)));
-  const { stdout, stderr } = await ended;
-  expect(stdout + stderr).toContain(`cannot keep their next write from ${old}`);
+  const why = 'cannot be held back';
+  await lab.refuses(why, 'drill', '--restore');
+  await lab.refuses(why, 'experiment', 'split-brain');
+  await lab.do('do', 'promote', 'node-2', '--yes');
+  await lab.refuses(why, 'do', 'follow', 'node-1', '--yes');
+  await lab.do('do', 'follow', 'node-1', '--yes', '--set', 'force=true');
+  await lab.healthy();
 });
 
 it('without a digest, refuses a drill with a repair before its fault', async () => {

@@ -57,6 +57,8 @@ export class ExperimentLab {
   onDigest: (node: string) => unknown = () => undefined;
   /** If true, the database is leaderless: every member accepts writes while it reaches a majority. */
   isLeaderless = false;
+  /** Whether the recipe can make an old primary refuse writes. A change needs `newBackend`. */
+  canHoldWrites = true;
   /** If true, every server refuses the test clients, as after a user has turned authentication on. */
   needsLogin = false;
   writeDelayMs = 0;
@@ -214,9 +216,11 @@ export class ExperimentLab {
           promoteActionId: 'promote',
           chooseFollowAction: (node) => ({ action: 'rejoin', node }),
           replicaOverwritingActionIds: [],
-          buildWriteBlockCommands: (node) => ({
-            block: [{ node, words: ['hold'] }],
-            unblock: [{ node, words: ['release'] }],
+          ...(this.canHoldWrites && {
+            buildWriteBlockCommands: (node: string) => ({
+              block: [{ node, words: ['hold'] }],
+              unblock: [{ node, words: ['release'] }],
+            }),
           }),
           digester: async (_operator, node) => {
             const digest = [...this.server(node).rows].filter((row) => !row.includes('/')).join();

@@ -5,7 +5,7 @@ import type { NodeCommand } from '../../steps/step.ts';
 import { getMainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { planDeclaredSteps } from '../plans/actions.ts';
 import { createCanaryDigester } from '../plans/replica-comparer.ts';
-import { getWriteHold } from '../plans/hold-writes.ts';
+import { awaitDemotionCommand, getWriteHold } from '../plans/hold-writes.ts';
 import { listFollowersNewestFirst, findMainDatabaseView } from '../plans/members.ts';
 import { scriptCommand } from '../run-script.ts';
 import { createScriptClient } from './script-client.ts';
@@ -76,8 +76,12 @@ function buildDrillFailover(
       const wasPromoted = promoteCommands.length > 0;
       if (rejoinAction === undefined || candidate === null || !wasPromoted) return [];
       const rejoinCommands = listActionCommands(file, rejoinAction, drill, { node: drill.target, leader: candidate });
-      const unblockWrites = getWriteBlockCommands?.(drill.target).unblock ?? [];
-      return [...rejoinCommands, ...unblockWrites];
+      if (getWriteBlockCommands === undefined) return rejoinCommands;
+      return [
+        ...rejoinCommands,
+        awaitDemotionCommand(file, drill.target),
+        ...getWriteBlockCommands(drill.target).unblock,
+      ];
     },
   };
 }

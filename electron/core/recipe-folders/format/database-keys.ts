@@ -190,7 +190,7 @@ export const databaseShape = section(
     holdWrites: optional(
       scriptShape,
       null,
-      'With `promote`: stops the primary on this node from acknowledging writes, while reads still work. It runs before an old primary is compared with the new one and made a follower, and must be safe to run twice.',
+      'With `promote`: stops the primary on this node from acknowledging writes, while reads still work. It runs before an old primary is compared with the new one and made a follower, and must be safe to run twice. Without it, that change needs `force`.',
     ),
     releaseWrites: optional(
       scriptShape,

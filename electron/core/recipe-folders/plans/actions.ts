@@ -46,8 +46,8 @@ export function buildFolderActions(file: RecipeFile): readonly RecipeAction[] {
 
 /**
  * Converts an action declared in `recipe.yaml` to a `RecipeAction`. An action that can lose writes gets the setting
- * `force`. The repair of an old primary shows a caution (`warns`) if the recipe cannot block that primary's writes
- * meanwhile.
+ * `force`. The repair of an old primary needs it, and shows a caution (`warns`), if the recipe cannot block that
+ * primary's writes meanwhile.
  */
 function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
@@ -68,7 +68,7 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
       ...(whichNode === null ? {} : { whichNode }),
       ...(loses === null ? {} : { loses }),
       ...(action.effect === 'replaces node' && repairs === null && { erases: true }),
-      ...(cannotHoldWrites && { warns: true }),
+      ...(cannotHoldWrites && { warns: true, cannotHoldWrites }),
       ...(repairs === null ? {} : { repairs }),
       ...(isManualPromotion ? { promotes: promotionEffects } : {}),
     },

@@ -72,6 +72,8 @@ async function labOf(
     ran,
     now,
     operator,
+    planOf,
+    verdict,
     act: (id: string, node: string | null = null, force = false) => verdict(planOf(id, node, force)),
     remove: (node: string, force = false) => verdict(lab.recipe.planRemoveMember({ ...now, node, force })),
     finish: () => verdict(lab.recipe.planDeploy(now)),
@@ -228,13 +230,26 @@ describe('erasing a copy', () => {
     expect(await act('copy', 'node-2')).toBe(safe);
   });
 
-  it('lets an old primary follow only if the digests are the same', async () => {
-    const follow = async (digest: (node: string) => string) =>
-      (await labOf(byHand, split, { scripts: { digest: (node) => ({ stdout: digest(node) }) } })).act(
-        'follow',
-        'node-1',
-      );
+  it('lets an old primary follow only if the digests are the same, and its writes are held', async () => {
+    const holding = recipeWith('promote: switch, holdWrites: hold, releaseWrites: release', canary);
+    const follow = async (digest: (node: string) => string) => {
+      const lab = await labOf(holding, split, { scripts: { digest: (node) => ({ stdout: digest(node) }) } });
+      const [hold, ...rest] = lab.planOf('follow', 'node-1', false);
+      expect(hold?.id).toBe('hold-writes');
+      return lab.verdict(rest);
+    };
     expect([await follow(() => 'a'), await follow((node) => node)]).toEqual([safe, refused('has taken writes')]);
+  });
+
+  it.for([
+    ['follow', 'promote: switch'],
+    ['follow', 'promotedBy: { title: Manager }'],
+    ['copy', 'promote: switch, holdWrites: hold, releaseWrites: release'],
+    ['wake', 'promotedBy: { title: Manager }'],
+  ] as const)('%s needs force for a primary that stays writable, whatever the digests: %s', async ([id, keys]) => {
+    const { act } = await labOf(recipeWith(keys, canary), split, { scripts: { digest: () => ({ stdout: 'a' }) } });
+    expect(await act(id, 'node-1')).toEqual(refused('cannot be held back'));
+    expect(await act(id, 'node-1', true)).toContain('Lost by force');
   });
 
   it('is refused in finish for an unmarked node with writes of its own', async () => {

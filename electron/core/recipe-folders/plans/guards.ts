@@ -11,6 +11,7 @@ import type { ActionRequest } from '../../recipes/lab.ts';
 import type { Step } from '../../steps/step.ts';
 import { getActionEffect, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
 import { FolderReplicaComparer } from './replica-comparer.ts';
+import { getWriteHold } from './hold-writes.ts';
 import { canStartLoseWrites } from './on-disk.ts';
 import { isOnlyPrimary, type MemberRemoval } from './refusals.ts';
 
@@ -29,9 +30,10 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
     changedSettings.map(({ key, default: defaultValue }) => [key, request.settings[key] ?? defaultValue]),
   );
   const unknownEffectAdvice = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
+  const heldNode = action.repairs === 'old primary' && getWriteHold(file) !== undefined ? request.node : null;
   return buildGuardSteps('guard', {
     changes,
-    comparer: new FolderReplicaComparer(file, request, isEffectUnknown),
+    comparer: new FolderReplicaComparer(file, request, { trustsReplicatingFollower: isEffectUnknown, heldNode }),
     // A refusal quotes this action, with these settings, as the command to repeat with `force`.
     consent: getActionConsent(action.id, request, settings),
     ...(isEffectUnknown ? { advice: unknownEffectAdvice } : {}),

@@ -7,7 +7,7 @@ import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts'
 import { formatLogSize } from '../../../../shared/verdict/role-phrases.ts';
 import { nodeCommand } from '../../recipes/commands.ts';
 import type { ReplicaComparer, ReplicaDigester, DataLoss, ReplicaPair } from '../../recipes/guard/replica-comparer.ts';
-import { hasOnlyTestRows } from '../../recipes/guard/test-rows.ts';
+import { describeUnheldWrites, hasOnlyTestRows } from '../../recipes/guard/test-rows.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { LabContext } from '../../recipes/lab.ts';
 import type { Operator } from '../../steps/step.ts';
@@ -37,6 +37,16 @@ export function createCanaryDigester({ canary }: RecipeFile): ReplicaDigester | 
   };
 }
 
+interface FolderComparerOptions {
+  /**
+   * Whether a replicating follower counts as up to date if neither an index nor a test write can show that. It is set
+   * for actions whose `effect` the recipe does not declare, and which therefore may promote nothing at all.
+   */
+  readonly trustsReplicatingFollower?: boolean;
+  /** The primary whose writes the plan holds back from before the comparison until it has been erased. */
+  readonly heldNode?: string | null;
+}
+
 /**
  * Lets the guard compare the replicas of a recipe folder's databases. In a pair of replicas, `source` is the one whose
  * writes are at risk, and `survivor` is the one that must have them all. Depending on the recipe's scripts, it compares
@@ -55,15 +65,10 @@ export class FolderReplicaComparer implements ReplicaComparer {
   readonly isPersistenceUnknown?: true;
   readonly #catchUpSeconds: number;
 
-  /**
-   * @param trustsReplicatingFollower whether a replicating follower counts as up to date if neither an index nor a test
-   *   write can show that. It is set for actions whose `effect` the recipe does not declare, and which therefore may
-   *   promote nothing at all
-   */
   constructor(
     private readonly file: RecipeFile,
     private readonly lab: LabContext,
-    private readonly trustsReplicatingFollower = false,
+    private readonly options: FolderComparerOptions = {},
   ) {
     // Emulated virtual machines are slow.
     this.#catchUpSeconds = baseCatchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
@@ -161,7 +166,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
       if (hasArrived === false)
         return `${survivor} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
       // No test write was possible.
-      if (this.trustsReplicatingFollower) return null;
+      if (this.options.trustsReplicatingFollower === true) return null;
     }
 
     if (await this.#haveSameDigest(operator, pair)) return null;
@@ -180,7 +185,8 @@ export class FolderReplicaComparer implements ReplicaComparer {
     // The fallbacks make this false if either index is unknown.
     const hasPrimaryAllWrites = isSameTerm && (sourceReplica.index ?? Infinity) <= (primary.index ?? -1);
     if (hasPrimaryAllWrites) return null;
-    if (await this.#haveSameDigest(operator, pair)) return null;
+    const staysWritable = sourceReplica?.leads === true && source !== this.options.heldNode;
+    if (await this.#haveSameDigest(operator, pair)) return staysWritable ? describeUnheldWrites(source) : null;
     const sourceSituation =
       sourceReplica?.leads === true ? `has taken writes of ${database.short}` : `does not replicate from ${survivor}`;
     return `${source} ${sourceSituation}, and it is unknown how many of its writes ${survivor} lacks`;

@@ -30,12 +30,12 @@ it.for([new LabError('cancelled', 'Cancelled.'), new TypeError('A bug.')])('does
   await expect(tryReadDigest(() => Promise.reject(error), unusedOperator, 'node-1')).rejects.toBe(error);
 });
 
-it('gives up test rows, unless the next write of another client could be lost with them', async () => {
+it('gives up test rows, unless the old primary stays writable', async () => {
   const lacks = (digest: ReplicaDigester, canHold: boolean) =>
     ignoringTestRows(stubStaleReplicas('node-2'), digest, 'old', canHold).findMissingWrites(unusedOperator, pair);
-  expect(await lacks(digests('old', 'old'), false)).toBeNull();
+  expect(await lacks(digests('old', 'old'), false)).toContain('cannot be held back');
   expect(await lacks(digests('old', 'new'), true)).toBeNull();
-  expect(await lacks(digests('old', 'new'), false)).toContain('Other clients may be writing');
+  expect(await lacks(digests('old', 'new'), false)).toContain('cannot be held back');
   expect(await lacks(digests('new', 'old'), true)).toBe('node-2 lacks rows of node-1');
   expect(await lacks(digests(null, 'old'), true)).toBe('node-2 lacks rows of node-1');
 });

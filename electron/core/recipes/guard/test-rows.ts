@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Operator } from '../../steps/step.ts';
-import type { ReplicaComparer, ReplicaDigester, ReplicaPair } from './replica-comparer.ts';
+import type { ReplicaComparer, ReplicaDigester } from './replica-comparer.ts';
 
 /**
  * Returns a replica's digest (a checksum of its data without the rows of test clients), or null if the replica cannot
@@ -42,28 +42,16 @@ export async function hasOnlyTestRows(
 }
 
 /**
- * Checks whether clients other than Quorate's may be writing to an old primary (`source`) that cannot be made
- * read-only. Their next write could arrive after the replicas were compared, and be lost. Digests leave out the test
- * rows, so if those of the two replicas differ, some other client has written to one of them, and may go on.
- * @returns the risk in a sentence without its full stop; null if both digests can be read and are equal
+ * Says why a primary that stays writable cannot be erased, whatever a comparison shows. The sentence has no full stop.
  */
-export async function explainConcurrentWriteRisk(
-  readDigest: ReplicaDigester,
-  operator: Operator,
-  pair: Pick<ReplicaPair, 'source' | 'survivor'>,
-): Promise<string | null> {
-  // Without a digest from before the fault, this only compares the two replicas. That is the stricter test: an old
-  // primary that is unchanged since the fault fails it if other clients have written to the survivor.
-  const areDigestsEqual = (await hasOnlyTestRows(readDigest, operator, pair, /* digestBeforeFault */ null)) === true;
-  if (areDigestsEqual) return null;
-  return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`), so they must be stopped first`;
-}
+export const describeUnheldWrites = (primary: string): string =>
+  `The writes of ${primary} cannot be held back (\`holdWrites\`), so one that arrives after the comparison would be erased`;
 
 /**
  * Wraps a comparer so that the rows of test clients do not count as a loss. There are three cases for the old primary:
  * - It may have data of its own. The wrapped comparer decides.
  * - It has only test rows of its own, and can be made read-only. Nothing is lost.
- * - It has only test rows of its own so far, but stays writable. That is only safe if no other client is writing.
+ * - It has only test rows of its own so far, but stays writable. A client's next write would be lost.
  * @param canMakeReadOnly whether the recipe can stop the writes to the old primary (`holdWrites` in recipe.yaml)
  */
 export const ignoringTestRows = (
@@ -75,6 +63,6 @@ export const ignoringTestRows = (
   findMissingWrites: async (operator, pair) => {
     const mayHaveUniqueData = (await hasOnlyTestRows(readDigest, operator, pair, digestBeforeFault)) !== true;
     if (mayHaveUniqueData) return comparer.findMissingWrites(operator, pair);
-    return canMakeReadOnly ? null : explainConcurrentWriteRisk(readDigest, operator, pair);
+    return canMakeReadOnly ? null : describeUnheldWrites(pair.source);
   },
 });

@@ -7,7 +7,7 @@ import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { requireConsentForLosses } from '../../../core/recipes/guard/accept.ts';
 import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
 import { runGuard } from '../../../core/recipes/guard/guard.ts';
-import { ignoringTestRows, tryReadDigest } from '../../../core/recipes/guard/test-rows.ts';
+import { describeUnheldWrites, ignoringTestRows, tryReadDigest } from '../../../core/recipes/guard/test-rows.ts';
 import { hasForceParameter, type LossConsent } from '../../../core/recipes/losses.ts';
 import type { CanarySpec, DrillRequest, ManualFailover, Recipe } from '../../../core/recipes/recipe.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
@@ -67,10 +67,15 @@ export class DrillGuard {
     });
     const willRejoinAfterPromotion =
       parameters.restore && this.#promotionCandidate !== null && canary.manualFailover !== undefined;
-    // Without digests, the check before the rejoin could not tell the user's writes from the test rows. That counts as
-    // a possible loss too, and needs consent now, unless the user has already accepted one.
-    if (willRejoinAfterPromotion && digester === undefined) {
-      const description = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
+    // Without digests, the check before the rejoin could not tell the user's writes from the test rows, and without a
+    // write block it would prove nothing. That counts as a possible loss too, and needs consent now, unless the user
+    // has already accepted one.
+    const canBlockWrites = canary.manualFailover?.buildWriteBlockCommands !== undefined;
+    if (willRejoinAfterPromotion && (digester === undefined || !canBlockWrites)) {
+      const description =
+        digester === undefined
+          ? `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`
+          : describeUnheldWrites(drill.target);
       acceptedLoss ??= requireConsentForLosses(
         [{ description, advice: 'Run the drill without the repair.' }],
         consent,

@@ -130,6 +130,27 @@ test('a killed drill is not in the way once its node was brought back by hand', 
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
 });
 
+test('only erases an old primary whose writes cannot be held if it is forced', async () => {
+  lab.canHoldWrites = false;
+  lab.newBackend();
+  expect((await lab.follow(await start({ restore: true }))).error?.message).toContain('cannot be held back');
+  expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
+  await lab.follow(await start({ restore: true, force: true }));
+  expect(await lab.state()).toEqual({ ...clean, primaries: ['node-2'] });
+  const { id } = await lab.follow(await start());
+  expect((await lab.follow(await lab.trials.repair(id))).error?.message).toContain('cannot be held back');
+  expect(lab.server('node-2').source).toBeNull();
+});
+
+test('finish does not force the rejoin of an old primary whose writes cannot be held', async () => {
+  lab.canHoldWrites = false;
+  lab.newBackend();
+  await interrupt({ fault: 'cut' });
+  lab.server('node-1').rows.add('0123/1');
+  expect((await lab.follow(await lab.runs.finish('a'))).error?.message).toContain('--set force=true');
+  expect((await lab.state()).primaries).toEqual(['node-1', 'node-2']);
+});
+
 test('is refused after an experiment was killed, whose faults it would measure', async () => {
   await lab.follow(await lab.start(['pause: node-3', 'wait: 3s']), 'Wait 3 s');
   vi.clearAllTimers();

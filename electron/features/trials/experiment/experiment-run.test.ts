@@ -205,6 +205,25 @@ test('runs on a database without a leader, and takes a working member for the le
   expect(await lab.state()).toMatchObject(clean);
 });
 
+test('is refused before its faults if the writes of the old primary cannot be held', async () => {
+  lab.canHoldWrites = false;
+  lab.newBackend();
+  expect((await lab.follow(await lab.start(split))).error).toMatchObject({ reason: 'loses-data' });
+  expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
+  await lab.follow(await lab.start(split, true));
+  expect(await lab.state()).toEqual({ ...clean, primaries: ['node-2'] });
+});
+
+test('holds the writes of a disconnected primary while it is compared for a forced promotion', async () => {
+  const heldAtDigests: boolean[] = [];
+  const started = await lab.start(['wait: 1s', 'cut: leader', 'wait: 2s', 'failover', 'wait: 3s']);
+  await lab.follow(started, 'Wait 2 s');
+  lab.onDigest = (node) => void (node === 'node-1' && heldAtDigests.push(lab.server(node).isHeld === true));
+  await lab.follow(started, 'Wait 3 s');
+  expect([heldAtDigests, lab.server('node-1').isHeld]).toEqual([[true], false]);
+  await lab.follow(started);
+});
+
 test('lets the old primary refuse writes before it is compared, and accept them again if it is not repaired', async () => {
   const acknowledged = lab.writeAfterEachDigest('node-1');
   await lab.follow(await lab.start(split));

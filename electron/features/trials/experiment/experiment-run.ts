@@ -21,6 +21,8 @@ import { canEraseData, type ResolvedExperiment } from './preview.ts';
 import { buildExperimentReport, buildExperimentView, type ExperimentProgress } from './report.ts';
 import { ScheduleStepRunner } from './step-runner.ts';
 import { TrialDisks, type PlanReplace } from '../faults/trial-disks.ts';
+import { requireConsentForLosses } from '../../../core/recipes/guard/accept.ts';
+import { describeUnheldWrites } from '../../../core/recipes/guard/test-rows.ts';
 import type { Application } from '../../applications/application.ts';
 import { ApplicationSteps } from './application-steps.ts';
 import { createRolloutRunner } from './rollout.ts';
@@ -134,6 +136,16 @@ export class ExperimentRun implements TrialConductor {
   #buildGuardSteps(): readonly Step[] {
     const { steps } = this.experiment;
     const hasStepKind = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
+    const consent = { force: this.dependencies.force, howToForce: 'start the experiment with `--force` in a shell' };
+    const { manualFailover } = this.trial.lab.canary;
+    const promotes = steps.some(
+      (step) => step.kind === 'failover' || (step.kind === 'action' && step.action === manualFailover?.promoteActionId),
+    );
+    // The repair at the end would be refused, and leave the lab split.
+    if (promotes && manualFailover !== undefined && manualFailover.buildWriteBlockCommands === undefined) {
+      const advice = 'Add `holdWrites` and `releaseWrites` to the recipe.';
+      requireConsentForLosses([{ description: describeUnheldWrites('an old primary'), advice }], consent, null);
+    }
     return buildFaultGuardSteps(
       this.trial.lab,
       {
@@ -146,7 +158,7 @@ export class ExperimentRun implements TrialConductor {
           hasStepKind('disk') ||
           steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
       },
-      { force: this.dependencies.force, howToForce: 'start the experiment with `--force` in a shell' },
+      consent,
     );
   }
 

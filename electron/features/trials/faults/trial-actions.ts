@@ -1,6 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
-import { listUsableNodes } from '../trial-lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
+import { listNodesBeyondCut } from '../../../../shared/verdict/beyond-cut.ts';
+import { describeUnheldWrites } from '../../../core/recipes/guard/test-rows.ts';
+import { findWrittenDatabase, listUsableNodes } from '../trial-lab.ts';
 import type { Trial } from '../trial.ts';
 import { forceParameter, hasForceParameter } from '../../../core/recipes/losses.ts';
 import type { ActionInput } from '../../../core/requests/read-actions.ts';
@@ -45,28 +49,67 @@ export class TrialActions {
 
   /**
    * Runs an action. If it has its own guard or can overwrite replicas, the user's data is checked first, see
-   * `#runChecked`. An old primary that is to be demoted refuses writes meanwhile, and accepts them again if that fails.
+   * `#runChecked`. A primary that it may erase refuses writes from before that check, and accepts them again if it
+   * keeps its role.
    * @param replacedReplicas the affected replicas. Default: those that the kind of action may overwrite
    * @throws LabError of the action; 'input/invalid' if it would erase the user's data
    */
   async runForcingIfOnlyTestRows(input: ActionInput, replacedReplicas?: ReplacedReplicas): Promise<void> {
-    const { lab } = this.trial;
+    const { stage, trial } = this;
+    const { lab, timeline } = trial;
     const actionInfo = lab.recipe.info.actions.find(({ id }) => id === input.action);
     const hasOwnGuard = actionInfo !== undefined && hasForceParameter(actionInfo);
     const overwritesReplicas = lab.canary.manualFailover?.replicaOverwritingActionIds.includes(input.action) === true;
     if (!hasOwnGuard && !overwritesReplicas) return this.runWithoutDataCheck(input);
+    const view = await timeline.recordCheck(() => stage.inspectLab());
+    if (hasOwnGuard && !this.hasUserConsent && this.#needsNoForce(input, view)) return this.runWithoutDataCheck(input);
     // With the user's consent nothing is compared, so the data only has to stay unchanged for an application's sake.
-    const mayChange = this.hasUserConsent && this.trial.record.hasApplication !== true;
-    const needsWriteBlock = hasOwnGuard && !mayChange && demotesOldPrimary(actionInfo);
-    const unblockSteps = needsWriteBlock ? await this.#blockWrites(input.node) : [];
+    const mayChange = this.hasUserConsent && !(trial.record.hasApplication === true && demotesOldPrimary(actionInfo));
+    // An action without a guard is never forced, and saves the rows that it replaces.
+    const exposedLeaders = hasOwnGuard && !mayChange ? this.#listExposedLeaders(input, view) : [];
     try {
-      await this.#runChecked(input, hasOwnGuard, replacedReplicas);
+      await timeline.recordCheck(() => this.#setWriteBlock(exposedLeaders, 'block'));
+      await this.#runChecked(input, { hasOwnGuard, exposedLeaders }, replacedReplicas);
     } catch (error) {
       // Unblocking fails if the action has left the server stopped. That failure is shown in its step, but not thrown,
       // so that it does not hide the action's error.
-      await catchFailureMessage(this.stage.runSteps(unblockSteps, uncancellable));
+      await catchFailureMessage(this.#setWriteBlock(exposedLeaders, 'unblock'));
       throw error;
     }
+    if (exposedLeaders.length === 0 || demotesOldPrimary(actionInfo)) return;
+    const leaders = trial.listLeaders(await stage.inspectLab());
+    await this.#setWriteBlock(
+      exposedLeaders.filter((node) => leaders.includes(node)),
+      'unblock',
+    );
+  }
+
+  /**
+   * Whether an action concerns the only primary, and its own guard can decide without tripping over test rows: it acts
+   * on that primary, or is a switchover to a standby that replicates. `force` would turn off the check that the action
+   * makes once it has stopped the writes.
+   */
+  #needsNoForce({ action, node }: ActionInput, view: LabView): boolean {
+    const { trial } = this;
+    const [leader, secondLeader] = trial.listLeaders(view);
+    const database = findWrittenDatabase(trial.lab, view);
+    if (leader === undefined || secondLeader !== undefined || node === undefined || database === undefined)
+      return false;
+    const isPromotion = action === trial.lab.canary.manualFailover?.promoteActionId;
+    const isReachable = listUsableNodes(view).includes(leader) && !listNodesBeyondCut(view, node).includes(leader);
+    return node === leader || (isPromotion && isReachable && listFailoverReadyNodes(database).includes(node));
+  }
+
+  /**
+   * Lists the primaries that an action may erase while they accept writes. A promotion leaves those beyond a partition
+   * as they are. Any other action only erases a primary in a split brain.
+   */
+  #listExposedLeaders({ action, node }: ActionInput, view: LabView): readonly string[] {
+    const { trial } = this;
+    const leaders = trial.listLeaders(view);
+    if (node !== undefined && action === trial.lab.canary.manualFailover?.promoteActionId)
+      return leaders.filter((leader) => leader !== node && !listNodesBeyondCut(view, node).includes(leader));
+    return leaders.length < 2 ? [] : leaders.filter((leader) => node === undefined || leader === node);
   }
 
   /**
@@ -78,26 +121,23 @@ export class TrialActions {
     const { stage, trial } = this;
     if (trial.record.hasApplication !== true || trial.record.leaders.length < 2) return;
     const view = await stage.inspectLab();
-    for (const node of trial.listLeaders(view)) if (node !== trial.findLeader(view)) await this.#blockWrites(node);
+    const isOldPrimary = (node: string) => node !== trial.findLeader(view) && listUsableNodes(view).includes(node);
+    await this.#setWriteBlock(trial.listLeaders(view).filter(isOldPrimary), 'block');
   }
 
   /**
-   * Makes the old primary of a split brain refuse writes, because a forced action would also erase writes that arrive
-   * after {@link UserDataChecker} has compared the data. Does nothing unless the node is a running, connected primary
-   * of a split brain, and the recipe can block its writes.
-   * @returns the steps that make it accept writes again
+   * Makes primaries refuse writes, or accept them again. A forced action would also erase writes that arrive after
+   * {@link UserDataChecker} has compared the data. Does nothing if the recipe cannot block writes.
    */
-  async #blockWrites(node: string | undefined): Promise<readonly Step[]> {
-    const { stage, trial } = this;
-    const commands = node === undefined ? undefined : trial.lab.canary.manualFailover?.buildWriteBlockCommands?.(node);
-    const view = await stage.inspectLab();
-    const leaders = trial.listLeaders(view);
-    const usableNodes = listUsableNodes(view);
-    const isSplit = leaders.length > 1;
-    const isUsableLeader = leaders.some((leader) => leader === node && usableNodes.includes(leader));
-    if (commands === undefined || !isSplit || !isUsableLeader) return [];
-    await stage.runSteps([commandsStep('hold', `Refuse writes on ${node}`, [commands.block])], uncancellable);
-    return [commandsStep('release', `Accept writes on ${node} again`, [commands.unblock])];
+  async #setWriteBlock(nodes: readonly string[], change: 'block' | 'unblock'): Promise<void> {
+    const { buildWriteBlockCommands } = this.trial.lab.canary.manualFailover ?? {};
+    if (buildWriteBlockCommands === undefined) return;
+    const steps = nodes.map((node) => {
+      const [id, title] =
+        change === 'block' ? ['hold', `Refuse writes on ${node}`] : ['release', `Accept writes on ${node} again`];
+      return commandsStep(id, title, [buildWriteBlockCommands(node)[change]]);
+    });
+    await this.stage.runSteps(steps, uncancellable);
   }
 
   /**
@@ -105,17 +145,17 @@ export class TrialActions {
    * - Nothing is at risk: the action runs, with `force` if it has its own guard.
    * - Data is at risk, and the action has its own guard: it runs without `force`, so that guard decides.
    * - Data is at risk otherwise: the action is refused.
-   * @param hasOwnGuard whether the action has the setting `force`
+   * @param facts `hasOwnGuard`: the action has the setting `force`. `exposedLeaders`: the primaries that it may erase
    */
   async #runChecked(
     input: ActionInput,
-    hasOwnGuard: boolean,
+    { hasOwnGuard, exposedLeaders }: { readonly hasOwnGuard: boolean; readonly exposedLeaders: readonly string[] },
     replacedReplicas: ReplacedReplicas | undefined,
   ): Promise<void> {
     const { name, timeline } = this.trial;
     const risk = this.hasUserConsent
       ? null
-      : await timeline.recordCheck(() => this.#describeDataAtRisk(input, replacedReplicas));
+      : await timeline.recordCheck(() => this.#describeDataAtRisk(input, exposedLeaders, replacedReplicas));
     if (risk !== null && !hasOwnGuard) {
       const { action, node, settings = {} } = input;
       const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
@@ -175,11 +215,14 @@ export class TrialActions {
   /** Returns why the action may erase the user's data, or null if only test rows are at risk. */
   async #describeDataAtRisk(
     input: ActionInput,
+    [exposedLeader]: readonly string[],
     replacedReplicas: ReplacedReplicas | undefined,
   ): Promise<string | null> {
     const { stage, trial } = this;
-    const digester = trial.lab.canary.manualFailover?.digester;
+    const { digester, buildWriteBlockCommands } = trial.lab.canary.manualFailover ?? {};
     if (digester === undefined) return 'The data of this recipe cannot be compared.';
+    if (exposedLeader !== undefined && buildWriteBlockCommands === undefined)
+      return `${describeUnheldWrites(exposedLeader)}.`;
     const { nodes, survivor } = replacedReplicas ?? (await this.#inferReplacedReplicas(input));
     return new UserDataChecker(stage, trial, digester).describeRisk(nodes, survivor);
   }

@@ -1,6 +1,6 @@
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';
-import { tryReadDigest, hasOnlyTestRows, explainConcurrentWriteRisk } from '../../../core/recipes/guard/test-rows.ts';
+import { tryReadDigest, hasOnlyTestRows } from '../../../core/recipes/guard/test-rows.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 import type { TrialStage } from '../trial-stage.ts';
 import type { Trial } from '../trial.ts';
@@ -35,23 +35,16 @@ export class UserDataChecker {
   }
 
   /**
-   * Checks whether overwriting the replicas on `nodes` may lose data of the user: data that they already have, or
-   * writes that could still reach them after the comparison.
+   * Checks whether overwriting the replicas on `nodes` may lose data of the user that they already have. The caller
+   * must keep further writes from them.
    * @param survivor the node whose data replaces theirs, if that is known
    * @returns the risk in a sentence, or null if there is none
    */
   async describeRisk(nodes: readonly string[], survivor: string | null): Promise<string | null> {
     const { digest: initialDigest } = this.trial.record;
-    // If the recipe can block a leader's writes, none can arrive after the comparison.
-    const canBlockWrites = this.trial.lab.canary.manualFailover?.buildWriteBlockCommands !== undefined;
-    const writableLeaders = canBlockWrites
-      ? []
-      : this.trial.listLeaders(await this.stage.inspectLab()).filter((one) => nodes.includes(one));
     let risk: string | null = null;
     const compareDigests = async (operator: Operator) => {
-      risk =
-        (await this.describeUserWrites(operator, nodes, survivor, initialDigest)) ??
-        (await this.describeLateWriteRisk(operator, writableLeaders, survivor));
+      risk = await this.describeUserWrites(operator, nodes, survivor, initialDigest);
       return risk ?? 'Only the rows of the clients.';
     };
     await this.stage.runSteps([
@@ -86,22 +79,5 @@ export class UserDataChecker {
       return `It is unknown whether ${formatList(uncertainNodes)} got other writes than those of the clients.`;
     const changedNodes = nodes.filter((_, index) => differs(index));
     return changedNodes.length > 0 ? `${formatList(changedNodes)} got other writes than those of the clients.` : null;
-  }
-
-  /**
-   * Describes the risk that a user's write reaches one of these leaders after the comparison. It exists if a leader's
-   * digest is not the same as the survivor's, since that suggests that the user's own clients are writing.
-   */
-  private async describeLateWriteRisk(
-    operator: Operator,
-    writableLeaders: readonly string[],
-    survivor: string | null,
-  ): Promise<string | null> {
-    if (survivor === null) return null;
-    for (const leader of writableLeaders) {
-      const risk = await explainConcurrentWriteRisk(this.digester, operator, { source: leader, survivor });
-      if (risk !== null) return `${risk}.`;
-    }
-    return null;
   }
 }

@@ -24,7 +24,7 @@ async function checkHoldAndRelease(context: FolderCaseContext): Promise<void> {
   const expectation = 'none is acknowledged';
   if (holdWrites === null || releaseWrites === null) {
     const outcome =
-      'the recipe has no `holdWrites`, so clients must be stopped before an old primary rejoins, or a write can be erased';
+      'the recipe has no `holdWrites`, so an old primary only rejoins with `force`, also in drills and experiments';
     return reportCheck({ what: checkTitle, claimed: expectation, happened: outcome, result: 'warning' });
   }
   const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe));

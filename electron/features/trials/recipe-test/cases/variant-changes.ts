@@ -84,7 +84,11 @@ export async function tryDrill(context: CaseContext, staged: StagedVariant): Pro
   if (target === undefined) return;
   context.reportProgress(`a drill that kills ${target}`);
   const drill = { lab: lab.name, fault: 'kill', target, restore: true, limit: drillTimeoutSeconds.usual } as const;
-  await context.labFixture.runTrial(lab, (backend) => backend.call('lab.drill', drill));
+  // The case `data/hold` reports such a recipe. Nobody else writes to this lab.
+  const needsForce = user.recipe.actions.some(({ cannotHoldWrites }) => cannotHoldWrites === true);
+  await context.labFixture.runTrial(lab, (backend) =>
+    backend.call('lab.drill', { ...drill, ...(needsForce && { force: true }) }),
+  );
   await checkLabAfterChange(context, client, `a drill that kills ${target}`);
   context.reportCheck(await judgeVariantInPlace(staged, 'after the drill'));
 }
