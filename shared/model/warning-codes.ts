@@ -55,7 +55,7 @@ export const genericWarnings: WarningCodes = {
   'node/out-of-memory': 'A node, or a program in it, was killed because the node used up its memory.',
   'node/removed': 'A node was removed from the cluster, and still has its old database.',
   'product/diagnosis': 'The product itself rates something as abnormal. The message has its words.',
-  'proof/interrupted': 'A proof did not restore the lab. Finishing the lab does.',
+  'proof/interrupted': 'A proof did not end. Finishing the lab starts the nodes that it has killed.',
   'proof/running': 'Another Quorate process is proving the lab.',
   'recipe-test/interrupted': 'A recipe test did not remove its lab. Finishing the lab does.',
   'replica/behind': 'The replica on a server does not keep up.',
