@@ -1,6 +1,8 @@
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ForwardView } from '../../../shared/model/forward.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
@@ -62,6 +64,19 @@ it('carries a client to the server, and says when that no longer listens', async
   expect(await greet(forward.localPort)).toBe('hello');
   server.close();
   await soon(() => expect(seen.forwards[0]?.obstacle).toContain('Nothing listens'));
+});
+
+it('lets no other user of this computer reach the server', async ({ skip }) => {
+  skip(process.platform !== 'linux' || process.geteuid?.() !== 0, 'Only root can start a client as another user.');
+  const { open, server } = await setUp();
+  const { localPort } = await open();
+  const onConnection = vi.fn();
+  server.on('connection', onConnection);
+  const greetAs = (uid: number) =>
+    promisify(execFile)('bash', ['-c', `cat </dev/tcp/127.0.0.1/${localPort}`], { uid, cwd: '/', env: {} });
+  await expect(greetAs(65_534)).rejects.toThrow('Connection reset');
+  expect(onConnection).not.toHaveBeenCalled();
+  expect((await greetAs(0)).stdout).toBe('hello');
 });
 
 it('takes a free local port if the usual one is in use, but never in place of a requested one', async () => {

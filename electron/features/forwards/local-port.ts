@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { LabError } from '../../../shared/errors.ts';
+import { LabError, toWireError } from '../../../shared/errors.ts';
+import { findClientRefusal } from './client-owner.ts';
+import { resetConnection } from './piped-connection.ts';
 import { maxConnectionsPerNode } from './port-pipe.ts';
 
 /** The interval between attempts to listen again on a port that another program has taken. */
@@ -15,7 +17,7 @@ export class LocalPort {
   readonly #server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => {
     this.#clients.add(client);
     client.on('error', () => client.destroy()).once('close', () => this.#clients.delete(client));
-    this.onClient(client);
+    void this.#admit(client);
   });
   /** Why the port refuses connections, or null if it should accept them. */
   #obstacle: string | null = null;
@@ -27,11 +29,13 @@ export class LocalPort {
    * @param localPort the port number, or 0 for any free one
    * @param onClient called with each new socket, which is paused, has `allowHalfOpen` set and has an error listener
    * @param report called with a message whenever the port starts to refuse or to accept connections
+   * @param onRefused called with a message for each client that is not the user's own
    */
   constructor(
     private localPort: number,
     private readonly onClient: (client: Socket) => void,
     private readonly report: (message: string) => void,
+    private readonly onRefused: (message: string) => void,
   ) {}
 
   /** The local port number. If any free port was requested, it is known once {@link open} has resolved. */
@@ -82,6 +86,16 @@ export class LocalPort {
     this.#obstacle = 'It is closed.';
     this.#server.close();
     for (const client of this.#clients) client.destroy();
+  }
+
+  async #admit(client: Socket): Promise<void> {
+    const refusal = await findClientRefusal(client).catch(
+      (error: unknown) => `its owner is unknown (${toWireError(error).message})`,
+    );
+    if (client.destroyed) return;
+    if (refusal === null) return this.onClient(client);
+    resetConnection(client);
+    this.onRefused(`${this.address} has refused a connection, because ${refusal}.`);
   }
 
   /** Listens again after an obstacle has gone. Retries while the port cannot be used, until there is a new obstacle. */

@@ -22,7 +22,7 @@ async function forwarded(serve: (socket: Socket) => void, host = '127.0.0.1') {
   const said: string[] = [];
   const say = (message: string) => void said.push(message);
   const pipes = new NodePipes(node.engine, 'a', [port]).on('refused', say);
-  const listener = new LocalPort(0, (client) => pipes.connect('node-1', port, client), say);
+  const listener = new LocalPort(0, (client) => pipes.connect('node-1', port, client), say, say);
   onTestFinished(async () => {
     listener.close();
     pipes.close();

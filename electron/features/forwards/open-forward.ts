@@ -75,6 +75,7 @@ export async function openForward(
       localPort,
       (client) => (followsLeader ? leaderRoutesByPort.get(port)?.connect(client) : pipes.connect(node, port, client)),
       context.report,
+      onRefused,
     );
     return { node, port, listener };
   });

@@ -11,7 +11,7 @@ export const accessWords = {
     stopTitle: (address: string) => `Stop forwarding ${address}`,
     title: (lab: string) => `Forward a port of ${lab}`,
     lead: (machine: string | null) =>
-      `The port opens on 127.0.0.1 of ${machine === null ? 'this computer' : `${machine}, where Quorate runs`}. Every user of that computer can connect to it, until the lab is destroyed or Quorate exits.`,
+      `The port opens on 127.0.0.1 of ${machine === null ? 'this computer' : `${machine}, where Quorate runs`}, until the lab is destroyed or Quorate exits. Except on Linux, other users of that computer can connect too.`,
     port: 'Port',
     portChoice: (port: number, title: string) => `${port} (${title})`,
     otherPort: 'Another port',
