@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -45,6 +45,31 @@ it('replaces a file through a link, and keeps its mode', async () => {
     0o700,
   ]);
   expect(fs.readdirSync(folder)).toEqual(['file', 'fresh', 'link']);
+});
+
+/** An ACL as Linux stores it, which lets the user 4242 read and write, and the file's group do nothing. */
+const acl = `0200000001000600ffffffff020006009210000004000000ffffffff10000600ffffffff20000000ffffffff`;
+const python = (code: string, path: string) =>
+  execFileSync('python3', ['-c', `import os, sys; path = sys.argv[1]; ${code}`, path], { encoding: 'utf8' });
+
+it.for([
+  ['file', 'system.posix_acl_access'],
+  ['file', 'user.note'],
+  ['.', 'system.posix_acl_default'],
+] as const)('keeps the attributes of a file if "%s" has %s', async ([name, attribute], { skip }) => {
+  skip(process.platform !== 'linux' || !fs.existsSync('/usr/bin/python3'), 'Python sets the attributes, on Linux.');
+  python(`os.setxattr(path, '${attribute}', bytes.fromhex('${acl}'))`, at(name));
+  const readAttributes = () => python('print([(n, os.getxattr(path, n)) for n in os.listxattr(path)])', at('file'));
+  const before = readAttributes();
+  await replaceFile(at('file'), 'new');
+  expect([read('file'), readAttributes()]).toEqual(['new', before]);
+});
+
+it('replaces a file without attributes in one step', async ({ skip }) => {
+  skip(process.platform !== 'linux', 'Only on Linux can Quorate tell that it has none.');
+  const reader = await fs.promises.open(at('file'));
+  await replaceFile(at('file'), 'new');
+  expect(await reader.readFile('utf8').finally(() => reader.close())).toBe('old');
 });
 
 it('leaves a file as it was if the disk is full', async () => {

@@ -6,6 +6,7 @@ import { removePathSync, renamePathSync } from '../file-in-use.ts';
 import { isPidAlive } from '../process-liveness.ts';
 import { getBytePathFolder, joinBytePath, resolveBytePathFolder, resolveBytePath } from './byte-paths.ts';
 import { DraftGuard } from './draft-guard.ts';
+import { findPathsWithoutAttributes } from './extended-attributes.ts';
 
 const workFolderPrefix = '.quorate-cp-';
 
@@ -22,9 +23,9 @@ interface Draft {
  * `kill -9`. A draft is a temporary file with the new content, in a hidden work folder beside its target. The caller
  * gets the path of a draft, writes to it, and calls {@link commit}, which moves all drafts into place.
  *
- * An existing file keeps its mode, its owner and its hard links. If a rename would lose those, the draft is copied into
- * the file instead. If this process is killed, a watchdog process (`DraftGuard`) completes that copy and removes the
- * work folders.
+ * An existing file keeps its mode, its owner, its hard links and, except on Windows, its ACL and extended attributes.
+ * If a rename would lose those, the draft is copied into the file instead. If this process is killed, a watchdog
+ * process (`DraftGuard`) completes that copy and removes the work folders.
  *
  * All methods throw the errors of `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
  */
@@ -84,7 +85,13 @@ export class FileDrafts {
   /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
   commit(): void {
     const symlinksLast = this.#drafts.toSorted((a, b) => Number(a.isSymlink) - Number(b.isSymlink));
-    for (const draft of symlinksLast) this.#moveIntoPlace(draft);
+    // A draft can have an ACL too, which it has inherited from the folder.
+    const replacing = this.#drafts.filter(({ path, isSymlink }) => !isSymlink && fs.existsSync(path));
+    const plainPaths = findPathsWithoutAttributes(replacing.flatMap(({ draft, path }) => [draft, path]));
+    // Windows has no watchdog that would complete an interrupted copy.
+    const mayRename = ({ draft, path }: Draft) =>
+      process.platform === 'win32' || (plainPaths.has(draft) && plainPaths.has(path));
+    for (const draft of symlinksLast) this.#moveIntoPlace(draft, mayRename(draft));
   }
 
   /** Removes the remaining drafts. Must always be called. */
@@ -97,7 +104,7 @@ export class FileDrafts {
   }
 
   /** Moves one draft to its target: by a rename if possible, and otherwise by copying its content. */
-  #moveIntoPlace({ draft, path, isSymlink }: Draft): void {
+  #moveIntoPlace({ draft, path, isSymlink }: Draft, mayRename: boolean): void {
     const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
     if (oldStats === undefined) return renamePathSync(draft, path);
     // A symbolic link simply replaces a file or another symbolic link.
@@ -105,7 +112,7 @@ export class FileDrafts {
     // Any other draft of an existing target was made for a regular file, so something else must have appeared since.
     const areBothRegularFiles = oldStats.isFile() && fs.lstatSync(draft).isFile();
     if (!areBothRegularFiles) throw createFsError(path, 'It has appeared during the copy');
-    if (!tryRenameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
+    if (!mayRename || !tryRenameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
   }
 
   get #watchdog(): DraftGuard {
