@@ -81,6 +81,36 @@ const reloaded = (setting: string) => `psql -c "ALTER SYSTEM SET ${setting}" -c 
 const restarted = (setting: string) => `psql -c "ALTER SYSTEM SET ${setting}" && systemctl restart postgresql`;
 const readOnly = 'default_transaction_read_only = on';
 
+describe('the lab is not healthy while one table accepts no writes', () => {
+  const insert = () =>
+    lab.sh('node-2', `PGOPTIONS='-c lock_timeout=1s' psql -h node-1 -U app app -c 'INSERT INTO orders DEFAULT VALUES'`);
+  beforeAll(() => lab.sh('node-1', sql('CREATE TABLE orders (id serial); GRANT INSERT ON orders TO app')));
+  afterAll(() => lab.sh('node-1', sql('DROP TABLE orders')));
+
+  it('because its sequence is denied', async () => {
+    await expect(insert()).rejects.toThrow(/permission denied for sequence/);
+    const warning = await lab.warning('product/diagnosis', /orders_id_seq/);
+    expect(warning.informational).toBeUndefined();
+    await lab.follow(warning);
+    await insert();
+    await lab.calm();
+  });
+
+  it('because it is locked, unlike a table that is being created', async () => {
+    const hold = (statement: string) =>
+      lab.sh('node-1', `${sql(`BEGIN; ${statement}; SELECT pg_sleep(200)`)} >/dev/null 2>&1 &`);
+    await hold('CREATE TABLE unseen ()');
+    await hold('LOCK TABLE orders');
+    await lab.until('node-1', "(SELECT count(*) = 2 FROM pg_stat_activity WHERE wait_event = 'PgSleep')");
+    await expect(insert()).rejects.toThrow(/lock timeout/);
+    const holder = await lab.sql('node-1', "SELECT pid FROM pg_stat_activity WHERE query ~ '^BEGIN; LOCK'");
+    await lab.warning('product/diagnosis', new RegExp(`process ${holder} holds a lock`));
+    await lab.sql('node-1', `SELECT pg_terminate_backend(${holder})`);
+    await lab.calm();
+    await lab.sql('node-1', "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+  });
+});
+
 describe('the advice lets clients write again', () => {
   it.each([
     [

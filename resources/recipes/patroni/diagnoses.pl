@@ -24,6 +24,15 @@ SELECT source, source || ': ' || text AS text, informational, slot FROM (
     FROM pg_hba_file_rules WHERE error IS NOT NULL
   UNION ALL SELECT 'pg_ident_file_mappings', format('%s line %s: %s', file_name, line_number, error), true, NULL
     FROM pg_ident_file_mappings WHERE error IS NOT NULL AND (pg_stat_file(current_setting('ident_file'), true)).size IS NOT NULL
+  -- A transaction that has created a table, and so has locked its schema, also locks tables that nobody else sees yet.
+  UNION ALL SELECT DISTINCT 'pg_locks', format('%s holds a lock that blocks writes to a table of the database %s',
+      coalesce('process ' || held.pid, 'a prepared transaction'), db.datname), false, NULL
+    FROM pg_locks AS held JOIN pg_database AS db ON db.oid = held.database LEFT JOIN pg_stat_activity AS holder USING (pid)
+    WHERE locktype = 'relation' AND granted AND relation >= 16384 AND NOT pg_is_in_recovery() AND NOT starts_with(db.datname, 'quorate_load_')
+      AND mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')
+      AND coalesce(xact_start < now() - '5 s'::interval, held.pid IS NULL) AND backend_type IS DISTINCT FROM 'autovacuum worker'
+      AND (EXISTS (SELECT FROM pg_locks WHERE NOT granted AND database = held.database AND relation = held.relation)
+        OR NOT EXISTS (SELECT FROM pg_locks WHERE virtualtransaction = held.virtualtransaction AND classid = 'pg_namespace'::regclass))
   UNION ALL SELECT 'checksum_failures', format('%s in %s', checksum_failures, coalesce('the database ' || datname, 'shared objects')), false, NULL
     FROM pg_stat_database WHERE checksum_failures > 0
   UNION ALL SELECT 'datconnlimit', format('the database %s is invalid', datname), true, NULL FROM pg_database WHERE datconnlimit = -2

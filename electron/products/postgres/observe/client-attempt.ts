@@ -24,7 +24,19 @@ const rightsQuery = `SELECT $1::text, pg_is_in_recovery() AS "isStandby",
   coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AS "mayCreate",
   ${buildFirstTableSubquery("has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(oid, 'INSERT')")} AS writable,
   ${buildFirstTableSubquery('relowner = quote_ident(current_user)::regrole')} AS own,
-  has_table_privilege('pg_settings', 'UPDATE') AS "mayLock"`;
+  has_table_privilege('pg_settings', 'UPDATE') AS "mayLock",
+  (SELECT json_build_object('table', adrelid::regclass::text, 'sequence', seqrelid::regclass::text)
+    FROM pg_attrdef JOIN pg_depend ON classid = pg_attrdef.tableoid AND objid = pg_attrdef.oid
+      JOIN pg_sequence ON refclassid = 'pg_class'::regclass AND refobjid = seqrelid JOIN pg_class ON pg_class.oid = adrelid
+    WHERE relpersistence <> 't' AND has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(adrelid, 'INSERT')
+      AND NOT has_sequence_privilege(seqrelid, 'USAGE, UPDATE')
+    ORDER BY adrelid, seqrelid LIMIT 1) AS "deniedSequence"`;
+
+/** A sequence that the role may not use, although it is the default of a table into which the role may insert. */
+const deniedSequenceSchema = v.object({ table: v.string(), sequence: v.string() });
+export type DeniedSequence = v.InferOutput<typeof deniedSequenceSchema>;
+
+type OnDeniedSequence = (serverNode: string, denied: DeniedSequence | null) => void;
 
 const rightsSchema = v.object({
   isReadOnly: v.boolean(),
@@ -73,8 +85,13 @@ export function buildProbeStatements({
  * Creates `ClientProbe.attempt` for PostgreSQL: a function that logs in to a server as the lab's clients do, and tests
  * a write. It rejects with the error that a client would get. If that error may be due to the wrong TLS setting, it
  * tries once more with the opposite setting.
+ * @param onDeniedSequence called after each login to a primary. Such a sequence does not fail the attempt, because the
+ *   other tables still accept writes
  */
-export function createClientAttempt(clientProfile: PostgresClientProfile): (attempt: ClientAttempt) => Promise<void> {
+export function createClientAttempt(
+  clientProfile: PostgresClientProfile,
+  onDeniedSequence: OnDeniedSequence,
+): (attempt: ClientAttempt) => Promise<void> {
   // The routes, from a client's node to a server's address, that need TLS. They are remembered, because each attempt
   // with the wrong TLS setting leaves a line in the server's log.
   const routesNeedingTls = new Set<string>();
@@ -82,12 +99,12 @@ export function createClientAttempt(clientProfile: PostgresClientProfile): (atte
     const route = `${attempt.clientNode} ${attempt.address}`;
     const usesTls = routesNeedingTls.has(route);
     try {
-      await runSession(clientProfile, attempt, usesTls);
+      await runSession(clientProfile, attempt, usesTls, onDeniedSequence);
     } catch (firstError) {
       if (!(firstError instanceof LabError) || !mayBeTlsMismatch(firstError.message)) throw firstError;
       if (clientProfile.lacksTls === true) throw firstError;
       try {
-        await runSession(clientProfile, attempt, !usesTls);
+        await runSession(clientProfile, attempt, !usesTls, onDeniedSequence);
       } catch (secondError) {
         throw chooseErrorToReport(firstError, secondError);
       }
@@ -116,6 +133,7 @@ async function runSession(
   clientProfile: PostgresClientProfile,
   attempt: ClientAttempt,
   usesTls: boolean,
+  onDeniedSequence: OnDeniedSequence,
 ): Promise<void> {
   const { sockets, address, timeout: timeoutMs, acceptsWrites } = attempt;
   const certificate = usesTls ? await readClientCertificate(sockets, timeoutMs) : {};
@@ -145,6 +163,7 @@ async function runSession(
       const { rows } = await query(rightsQuery, padding);
       // A test write would put an error into the log of a standby, which is tried while no primary is known.
       if (rows[0]?.['isStandby'] === true) throw new LabError('source/unreadable', 'server is in hot standby mode');
+      onDeniedSequence(attempt.node, v.parse(v.nullish(deniedSequenceSchema, null), rows[0]?.['deniedSequence']));
       for (const statement of buildProbeStatements(v.parse(rightsSchema, rows[0]))) await query(statement);
     } else {
       await query('SELECT $1::text', padding);

@@ -1,14 +1,17 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
-import { createClientAttempt } from './client-attempt.ts';
+import { createClientAttempt, type DeniedSequence } from './client-attempt.ts';
 import { adviseOnClientError } from './client-causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
 import type { PostgresServerFacts } from './server-facts.ts';
 import { getServerPort } from '../server-location.ts';
 import type { ServerReport } from './report.ts';
+import { adviseShellCommand } from './shell-advice.ts';
 
 /** The time that a deployment may need from the start of the first server until the clients' database exists. */
 const databaseCreationMs = 6000;
@@ -35,6 +38,7 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
   let servers: readonly PostgresServerFacts[] = [];
   let primary: string | null = null;
   let isReadyToProbe = false;
+  const deniedSequenceByNode = new Map<string, DeniedSequence | null>();
   const findReport = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
   // A recipe can say which nodes have clients, e.g. the openATTIC hosts that are set up. By default, any node with a
   // replica has, even if its server is stopped.
@@ -65,7 +69,7 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
           : clients.findConfiguredPort(clientNode);
       return port === null || port === getServerPort(address) ? undefined : address.replace(/\d+$/, String(port));
     },
-    attempt: createClientAttempt(clients),
+    attempt: createClientAttempt(clients, (node, denied) => deniedSequenceByNode.set(node, denied)),
     // While no primary is known, only a server that might be it is probed.
     explainFailure: (failure) =>
       adviseOnClientError(
@@ -90,7 +94,23 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
       lab.isFormed &&
       (servers.some(({ isLockedOut }) => isLockedOut) ||
         (databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue())));
-    return deduplicateRefusals(addProbeResults(database), primary);
+    const probed = deduplicateRefusals(addProbeResults(database), primary);
+    const denied = primary === null ? null : deniedSequenceByNode.get(primary);
+    // Only a probe that works has read the privileges as they are now.
+    if (primary === null || denied == null || probed.database.clientCheck?.works !== true) return probed;
+    const warning = { ...warnOfDeniedSequence(denied, clients.name, primary), database: database.id };
+    return { ...probed, warnings: [...probed.warnings, warning] };
+  };
+}
+
+/** @param client the name of the clients' role, and of their database */
+function warnOfDeniedSequence({ table, sequence }: DeniedSequence, client: string, primary: string): Warning {
+  const grant = `GRANT USAGE ON SEQUENCE ${sequence} TO ${client}`;
+  return {
+    code: 'product/diagnosis',
+    message: `Inserts of ${client} into ${table} fail if they need the sequence ${sequence}, which ${client} may not use.`,
+    node: primary,
+    ...adviseShellCommand('Grant the right', primary, formatShellLine(['psql', '-c', grant, client])),
   };
 }
 

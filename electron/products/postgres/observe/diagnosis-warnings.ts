@@ -16,6 +16,8 @@ const adviceBySource: Readonly<Record<string, string>> = {
   pg_hba_file_rules:
     'Correct that line, and reload. Until then, the old rules apply, and the server cannot start again.',
   pg_ident_file_mappings: 'Correct that line, and reload. Until then, the old mappings apply.',
+  pg_locks:
+    'Wait until that transaction ends, or end it with pg_terminate_backend or ROLLBACK PREPARED. pg_locks names the table.',
   checksum_failures:
     'Its log names the damaged file. Replace the data from a backup or a replica. pg_stat_reset clears the count.',
   datconnlimit: 'A DROP DATABASE was interrupted. Run it again.',
