@@ -47,6 +47,7 @@ export interface DrillEvent {
    * - `address`: the address that clients write to has moved.
    * - `gateway`: one of OVN's gateways has moved.
    * - `settled`: the roles are stable again.
+   * - `other-1`, `other-2` and so on: a node or a link has changed, and not through the drill.
    */
   readonly id: string;
   readonly title: string;

@@ -95,6 +95,7 @@ export interface Lap {
    * - `gateway`: an OVN gateway moved
    * - `first-write`: the first acknowledged write after the outage
    * - `settled`: the roles are stable again
+   * - `other-1`, `other-2` and so on: a node or a link changed, and not through the drill
    */
   readonly id: string;
   readonly title: string;

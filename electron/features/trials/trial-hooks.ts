@@ -21,7 +21,7 @@ const finishRemedies = [{ do: 'finish' }] as const;
 
 /**
  * Creates the hooks through which ordinary runs (stop, destroy, finish and so on) take account of a lab's trial. The
- * hooks refuse changes during an experiment, and clean up after interrupted trials.
+ * hooks refuse changes during an experiment or a proof, and clean up after interrupted trials.
  *
  * A trial is *open*, and has a record in a file, from its start until it has been cleaned up. If its process has died
  * meanwhile, it is *interrupted*. An interrupted drill or proof is also *discardable*: it has broken only one node,
@@ -39,9 +39,10 @@ export const createTrialHooks = (openTrials: OpenTrials, keepWriting: WritingCoo
   planInterruptedTrialCleanup: (deps, plans, lab) => planTrialCleanup(deps, plans, openTrials, lab),
   refuseWhileRunning: async ({ labs }, lab) => {
     const trial = await openTrials.find(lab, () => labs.requireResources(lab));
-    // Only an experiment blocks other runs. A recipe test changes its labs through runs itself. During a drill, users
-    // may want to inject a second fault.
-    if (trial?.isRunning === true && trial.record.kind === 'experiment') throw createTrialBusyError(lab, trial);
+    // A recipe test changes its labs through runs itself. During a drill, users may want to inject a second fault, and
+    // its timeline shows that.
+    const blocksChanges = trial?.record.kind === 'experiment' || trial?.record.kind === 'proof';
+    if (trial?.isRunning === true && blocksChanges) throw createTrialBusyError(lab, trial);
   },
   // A user who changes the lab has taken over the repair, so a discardable trial is no longer rolled back.
   beforeChange: async ({ labs }, lab) => {

@@ -37,6 +37,7 @@ export const buildDrillView = (databases: LabView['databases'], down: readonly s
       state: down.includes(name) ? 'stopped' : 'running',
       cut: false,
     })),
+    networks: [],
     logical: {},
   }) as unknown as LabView;
 

@@ -22,8 +22,8 @@ import { diskFaultFiles } from '../../../engines/nodes/disk-files.ts';
 import { healDisks } from '../disks/heal-disks.ts';
 import type { Labs } from '../../labs/labs.ts';
 
-/** The checks that can refuse a change of link faults. Each refuses by throwing a LabError. */
-interface LinkChecks {
+/** The checks that can refuse a change. Each refuses by throwing a LabError. */
+interface ChangeChecks {
   refuseDuringTrial(lab: string): Promise<void>;
   /**
    * Refuses a change that would lose data.
@@ -48,7 +48,7 @@ export class DirectChanges {
       'engine'
     >,
     private readonly history: Pick<CommandHistory, 'store'>,
-    private readonly checks?: LinkChecks,
+    private readonly checks?: ChangeChecks,
   ) {}
 
   /** Performs an action on one node; see {@link actOnNode}. */
@@ -161,6 +161,7 @@ export class DirectChanges {
     target: string | null,
     work: (deps: NodeActionDependencies) => Promise<void>,
   ): Promise<void> {
+    await this.checks?.refuseDuringTrial(lab);
     const { engine, labs } = this.deps;
     const resources = await labs.requireResources(lab);
     const { traits, nodes, snapshots } = await engine.getForLab(lab);

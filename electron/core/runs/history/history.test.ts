@@ -19,6 +19,7 @@ let folder = '';
 let toy: ToyRuns;
 let history: CommandHistory;
 let actions: DirectChanges;
+const refuseDuringTrial = vi.fn<(lab: string) => Promise<void>>();
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-history-'));
@@ -32,7 +33,11 @@ beforeEach(async () => {
     expectExit: () => {},
   };
   const tag = () => Promise.resolve('quorate/net:1');
-  actions = new DirectChanges({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history);
+  actions = new DirectChanges({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history, {
+    refuseDuringTrial,
+    guardLinks: async () => false,
+    startTimedLinksJob: async () => {},
+  });
 });
 afterEach(async () => {
   await written();
@@ -114,6 +119,14 @@ it('reads the starts and stops of an earlier release from its commands', () => {
     { name: 'a-node-3', isOn: true },
   ]);
   expect(parseHistoryFile(JSON.stringify({ ...stored, powerChanges: [] }))[0]?.powerChanges).toEqual([]);
+});
+
+it('leaves the nodes alone while a trial measures the lab', async () => {
+  await toy.deploy();
+  refuseDuringTrial.mockRejectedValueOnce(new Error('busy')).mockRejectedValueOnce(new Error('busy'));
+  await expect(actions.actOnNode('a', 'node-1', 'kill')).rejects.toThrow('busy');
+  await expect(actions.actOnLab('a', 'stop')).rejects.toThrow('busy');
+  expect((await toy.engine.list('a')).nodes.filter(({ state }) => state !== 'running')).toEqual([]);
 });
 
 it('says why the engine refused an action', async () => {

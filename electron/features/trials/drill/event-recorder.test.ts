@@ -31,6 +31,29 @@ test('records a promotion and a moved address when they are first seen', () => {
   ]);
 });
 
+test('records the faults and repairs that somebody else makes, but not its own fault', () => {
+  const labAt = (at: number, states: readonly string[], links: readonly object[] = []) =>
+    ({
+      ...viewOf(at, []),
+      nodes: states.map((state, index) => ({ name: `node-${index + 1}`, state, cut: false })),
+      networks: [{ role: 'mgmt', links }],
+    }) as unknown as LabView;
+  const laps = new DrillEventRecorder(1000, 'nb', 'node-1', labAt(900, ['running', 'running']));
+  for (const view of [
+    labAt(1100, ['stopped', 'running']),
+    labAt(2000, ['stopped', 'paused']),
+    labAt(2500, ['stopped', 'paused']),
+    labAt(3000, ['running', 'paused']),
+    labAt(4000, ['running', 'paused'], [{ from: 'node-1', to: 'node-2', loss: 100 }]),
+  ])
+    laps.recordOtherChanges(view, 'node-1');
+  expect(laps.sortedEvents).toEqual([
+    { id: 'other-1', title: 'Meanwhile, node-2 is paused', ms: 1000 },
+    { id: 'other-2', title: 'Meanwhile, node-1 is running', ms: 2000 },
+    { id: 'other-3', title: 'Meanwhile, the link faults have changed', ms: 3000 },
+  ]);
+});
+
 test("takes the time of an address move from the kernel, not from the cluster manager's earlier announcement", () => {
   const laps = new DrillEventRecorder(1000, 'nb', 'node-1', viewOf(900, [promoted(1)], [vip('node-1')]));
   laps.recordAddressArrival('VirtualIP is on node-1', 990);

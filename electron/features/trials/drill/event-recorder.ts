@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+import { listLabLinks } from '../../../../shared/links/reach.ts';
 import { findDrillEvent, type DrillEvent } from '../../../../shared/model/drill.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { listEntityHolders } from '../../../../shared/model/holders.ts';
@@ -21,6 +23,8 @@ export class DrillEventRecorder {
   /** Whether a view has shown the database without a leader. */
   #wasLeaderless = false;
   readonly #initialAddressHolders: ReadonlyMap<string, string>;
+  #previousView: LabView;
+  #otherChangeCount = 0;
 
   constructor(
     private readonly faultAt: Millis,
@@ -42,6 +46,7 @@ export class DrillEventRecorder {
     this.#initialLeader = databaseView === undefined ? null : findDatabaseLeader(databaseView);
     this.#hasLeaderRole = databaseView?.traits.leaderless !== true;
     this.#initialAddressHolders = mapVirtualAddresses(initialView);
+    this.#previousView = initialView;
   }
 
   get sortedEvents(): readonly DrillEvent[] {
@@ -106,6 +111,24 @@ export class DrillEventRecorder {
     }
   }
 
+  /**
+   * Records the changes of nodes and links that the drill has not made, such as a second fault or an early repair. The
+   * measured downtime is then not that of the drill's fault alone.
+   * @param target the node that the drill breaks
+   */
+  recordOtherChanges(view: LabView, target: string): void {
+    const previousView = this.#previousView;
+    this.#previousView = view;
+    const add = (change: string) => this.add(`other-${++this.#otherChangeCount}`, `Meanwhile, ${change}`, view.at);
+    for (const node of view.nodes) {
+      const before = previousView.nodes.find(({ name }) => name === node.name);
+      const isOwnFault = node.name === target && (node.state !== 'running' || node.cut);
+      if (before !== undefined && describeState(before) !== describeState(node) && !isOwnFault)
+        add(`${node.name} is ${describeState(node)}`);
+    }
+    if (!isDeepStrictEqual(listLabLinks(previousView), listLabLinks(view))) add('the link faults have changed');
+  }
+
   /** Records the start of an election, and a new leader. */
   #recordRoleChanges(database: DatabaseView, at: Millis): void {
     const candidate = database.replicas.find(
@@ -127,6 +150,9 @@ export class DrillEventRecorder {
     return findDrillEvent({ laps: this.#events }, id);
   }
 }
+
+const describeState = ({ state, cut }: LabView['nodes'][number]): string =>
+  state === 'running' && cut ? 'disconnected' : state;
 
 /** Maps each virtual IP address to the nodes that currently hold it, e.g. `VirtualIP` to `node-2`. */
 function mapVirtualAddresses({ entities }: LabView): ReadonlyMap<string, string> {

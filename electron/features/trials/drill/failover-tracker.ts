@@ -71,6 +71,7 @@ export class FailoverTracker {
     const isFaultVisible = node?.state !== 'running' || node.cut;
     if (isFaultVisible) eventRecorder.add('broken', this.subject.faultEventText, view.at);
     eventRecorder.recordViewChanges(view);
+    eventRecorder.recordOtherChanges(view, this.subject.target);
   }
 
   /**
