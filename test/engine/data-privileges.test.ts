@@ -1,3 +1,4 @@
+import { readFile, writeFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { deployLabWithFiles } from './lab-with-files.ts';
 import { quorateOk } from './operated-lab.ts';
@@ -50,6 +51,11 @@ test.for([
   await sql(`DROP DATABASE closed; DROP TABLE checked; DROP SCHEMA vault CASCADE; DROP OWNED BY keeper, clerk, reader;
     DROP ROLE keeper, clerk, reader; GRANT TEMPORARY ON DATABASE ${client} TO PUBLIC; GRANT ALL ON SCHEMA public TO PUBLIC;`);
   expect((await lab.load(lab.path('saved'), '--yes')).errors).toEqual([]);
+  expect(await readState()).toEqual(before);
+
+  // Releases before 0.6.0 wrote no first line of their own.
+  await writeFile(lab.path('earlier'), (await readFile(lab.path('saved'), 'utf8')).replace(/^-- Saved by.*\n/, ''));
+  expect((await lab.load(lab.path('earlier'), '--yes')).errors).toEqual([]);
   expect(await readState()).toEqual(before);
 });
 

@@ -173,7 +173,7 @@ sub describe_script {
   rewrite_migration($input) if $input->{tool} && !MigrationTools::traits($input->{tool})->{uses_psql};
   $input->{format}  = $input->{scan}{tool} ? "$input->{scan}{tool}, SQL" : 'SQL';
   $input->{is_undo} = index($start, Undo::mark()) == 0;
-  $input->{is_save} = index($start =~ s/\A\xef\xbb\xbf|\r//gr, Save::mark()) == 0;
+  $input->{is_save} = Save::is_of_lab($input->{path});
   restore_encoding($input) if $utf16;
 }
 

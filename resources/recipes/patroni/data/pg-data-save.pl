@@ -7,6 +7,15 @@ use warnings;
 # A file that starts with this line has the privileges of the lab's client already, so its load grants no others.
 sub mark { '-- Saved by Quorate, with the privileges of the client role ' . Operation::client() . ".\n" }
 
+# Whether a script is the dump of a lab. Saves of 0.5.0 and earlier lack the mark, but create the lab's roles, as pg_dumpall does.
+sub is_of_lab {
+  read Operation::open_file('<', $_[0]), my $start, 2**20;
+  $start =~ s/\A\xef\xbb\xbf|\r//g;
+  return 1 if index($start, mark()) == 0;
+  my ($globals) = $start =~ /\A--\n-- PostgreSQL database cluster dump\n(.*?)^\\connect /ms or return 0;
+  return !grep { index($globals, "\nCREATE ROLE $_;\n") < 0 } Operation::client(), 'replicator';
+}
+
 sub run {
   my ($path) = @_;
   my $plan = Operation::stored('prepared');
