@@ -44,7 +44,7 @@ ${digest}
   for (const node of ['node-1', 'node-2', 'node-3'])
     await lab.run(node, 'echo "export ETCDCTL_USER=root:example" >/etc/default/etcdctl');
   await lab.run('node-1', 'etcdctl auth enable');
-  expect((await lab.load(lab.path('plain'))).notes).toEqual([expect.stringContaining('authentication is off')]);
+  expect((await lab.load(lab.path('plain'))).notes).toEqual([expect.stringContaining('Authentication stays on')]);
   await Promise.all([lab.cleanedUp('node-1'), lab.cleanedUp('node-2'), lab.green()]);
 });
 

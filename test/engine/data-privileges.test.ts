@@ -59,6 +59,21 @@ test.for([
   expect(await readState()).toEqual(before);
 });
 
+test('etcd still asks for a login after a load of a file without its password', { timeout }, async () => {
+  const lab = await deployLabWithFiles('login-etcd', 'etcd', '--nodes', '1');
+  await lab.make(`etcdctl put shop/a 1; etcdctl snapshot save open
+    etcdctl user add root:other; etcdctl auth enable; /usr/bin/etcdctl --user root:other snapshot save locked
+    /usr/bin/etcdctl --user root:other user add admin:example; /usr/bin/etcdctl --user root:other user grant-role admin root
+    echo 'export ETCDCTL_USER=admin:example' >/etc/default/etcdctl`);
+  for (const name of ['open', 'locked']) {
+    await lab.run('node-1', 'etcdctl put shop/a 2');
+    await lab.load(lab.path(name));
+    expect(await lab.read('node-1', 'etcdctl get shop/a --print-value-only')).toBe('1');
+    const anonymous = await lab.sh('node-1', 'unset ETCDCTL_USER; /usr/bin/etcdctl get shop/a');
+    expect(anonymous.stderr, name).toContain('user name is empty');
+  }
+});
+
 test('etcd keeps its users, their roles and the authentication', { timeout }, async () => {
   const lab = await deployLabWithFiles('rights-etcd', 'etcd', '--nodes', '1');
   await lab.run(
