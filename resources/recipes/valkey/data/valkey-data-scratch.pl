@@ -81,6 +81,24 @@ sub read_fraction {
   return read_file($open =~ s{/fd/}{/fdinfo/}r) =~ /^pos:\s+(\d+)/ ? $1 / $size : undef;
 }
 
+# The keys of Keep writing and trials. Their series begin with 12 hexadecimal digits.
+sub test_key_pattern { 'quorate:' . '[0-9a-f]' x 12 . '*:[0-9]*' }
+sub has_test_keys { live('--scan', '--pattern', test_key_pattern(), '--count', 10_000) ne '' }
+
+# Writes the primary's RDB file. That cannot leave keys out, so the scratch server deletes the test keys.
+sub write_without_test_keys {
+  my ($file) = @_;
+  my $had_test_keys = has_test_keys();
+  write_snapshot($file);
+  return unless $had_test_keys || has_test_keys();
+  output_of('sh', '-c', 'rm -rf scratch && mkdir scratch && mv "$0" scratch/dump.rdb', $file);
+  start_scratch('the saved file') or explain_failure('the saved file');
+  scratch('EVAL', q{for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end}, 0, test_key_pattern());
+  scratch('SAVE');
+  stop_scratch();
+  rename 'scratch/dump.rdb', $file or die "$file: $!\n";
+}
+
 # Writes one RDB file with the keys of several. A later file wins if two have the same key.
 sub merge_files {
   my ($target, @files) = @_;
