@@ -15,14 +15,14 @@ import type { MarkKind } from '../parts/kinds.ts';
  */
 export function getRunHeading(run: RunView): string {
   const { stepNumber, stepCount } = getRunProgress(run);
-  if (isLoadingData(run) && run.error !== undefined) return words.data.notLoaded;
+  if (isLoadingData(run) && run.error !== undefined) return words.data.notCompleted;
   switch (run.state) {
     case 'running':
       return stepCount === 0 ? words.run.starting : words.run.stepProgress(stepNumber, stepCount);
     case 'failed':
       return findRunRefusal(run) === null ? words.run.stoppedAt(stepNumber, stepCount) : words.run.refused;
     case 'undoing':
-      return isLoadingData(run) ? words.data.restoringEarlierData : words.run.undoing;
+      return isLoadingData(run) ? words.data.cancelling : words.run.undoing;
     case 'done':
       return words.run.state.done[run.kind];
     case 'undone':

@@ -124,24 +124,11 @@ export const formatDataError = ({ file, line, message }: DataError): string =>
 export const formatDataErrorCount = (count: number, losesData: boolean): string =>
   `${count} ${plural(count, 'error that loses', 'errors that lose')} ${losesData ? 'data' : 'no data'}`;
 
-/** The id of the step that rolls a load back. In a run, the id is followed by `:` and the number of the attempt. */
-export const rollbackStepId = 'put-back';
-
-interface StoppedLoad {
-  readonly lab: string;
-  readonly state: string;
-  readonly steps: readonly { readonly id: string }[];
-}
-
 /** Says which data the lab has after a load that has failed or was cancelled. */
-export function describeStoppedLoad({ lab, state, steps }: StoppedLoad): string {
-  const wasUndone = state === 'undone';
-  if (!wasUndone) return `${lab} has either its earlier data or all that the file brings, never a mix.`;
-  // The load only needs a rollback step if it has begun to switch the lab to the new data.
-  const hadBegunSwitch = steps.some(({ id }) => id.startsWith(`${rollbackStepId}:`));
-  const warning = ' The switch had begun, so what clients wrote after that data was saved may be lost.';
-  return `${lab} has its earlier data.${hadBegunSwitch ? warning : ''}`;
-}
+export const describeStoppedLoad = ({ lab, state }: { readonly lab: string; readonly state: string }): string =>
+  state === 'undone'
+    ? `${lab} has its earlier data.`
+    : `${lab} has either its earlier data or all that the file brings, never a mix.`;
 
 /** The id of the step with which a deploy begins to load the lab's `data`. */
 export const initialDataStepId = 'initial-data';

@@ -53,7 +53,7 @@ test('a file that is dropped on a lab is loaded only after the question', async 
   await drop(page);
   await dialog.getByRole('button', { name: 'Load into microovn-1' }).click();
   await expect(page.getByRole('region', { name: `Load ${name} into microovn-1` })).toContainText(
-    'gets its earlier data back',
+    'keeps its earlier data',
   );
   await expect(page.locator('[data-node]').first()).toBeVisible();
 });

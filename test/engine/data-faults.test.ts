@@ -34,7 +34,7 @@ test.for([
     untilSwitch: `until psql template1 -Atc 'SELECT granted FROM pg_locks' | grep f; do sleep 0.05; done`,
   },
   { recipe: 'valkey', ...valkey, untilSwitch: 'until valkey-cli ROLE | grep -x slave; do sleep 0.01; done' },
-])('$recipe has its earlier data and fails over as before if the primary dies in a load', { timeout }, async (one) => {
+])('$recipe gets its earlier data back on request if the primary dies in a load', { timeout }, async (one) => {
   const lab = await deployLabWithFiles(`load-failover-${one.recipe}`, one.recipe, '--memory', '1024');
   await lab.make(`${one.makeFile}; ${one.addOne}`);
   const { child, ended } = startQuorate(['data', 'load', lab.name, lab.path('file'), '--yes']);
@@ -46,9 +46,11 @@ test.for([
   await docker('exec', `${lab.name}-node-1`, 'timeout', '30', 'sh', '-c', one.untilSwitch);
   await docker('kill', `${lab.name}-node-1`);
   const { exitCode, stderr } = await ended;
-  expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/✓ \d+ Restore the earlier data/)]);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining('It was not rolled back')]);
   await quorateOk('start', lab.name, 'node-1');
+  await quorateOk('finish', lab.name);
   await lab.green();
+  await lab.load(/quorate data load \S+ (\S+\.db)/.exec(stderr)?.[1] ?? expect.fail(stderr), '--yes');
   for (const node of ['node-1', 'node-2', 'node-3']) {
     expectWrites(await lab.read(node, one.count), node).toBe('1');
     if (one.recipe === 'valkey')

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseOvsdbFile } from '../../electron/products/ovn/data/read-database.ts';
 import type { DataFile, LoadedData } from '../../shared/public/data.ts';
 import { northboundFile, northboundPath } from '../fakes/products/northbound-files.ts';
+import { expectWrites } from './expect-safe.ts';
 import { quorateJson, buildCli, inspectWithCli, quorate, startQuorate } from './quorate.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-data-'));
@@ -89,7 +90,7 @@ describe.each([
   });
 
   it.each(['a cancel', 'a failure', 'the loss of the leader'])(
-    'puts the earlier network back after %s beyond the transaction',
+    'keeps the new network and later writes after %s beyond the transaction',
     async (how) => {
       // The load waits in this command, whose end the test can choose.
       const waiting = 'ovn-nbctl.*--wait=[s]b';
@@ -98,13 +99,21 @@ describe.each([
       await on('timeout', '120', 'sh', '-c', `until pgrep -f '${waiting}'; do sleep 0.1; done`);
       await on('sed', '-i', '2d', '/usr/local/bin/ovn-nbctl');
       expect(await switches()).toEqual(['büro', 'ls0']);
+      await on('ovn-nbctl', 'ls-add', 'since');
       if (how === 'a cancel') child.kill('SIGINT');
       else if (how === 'a failure') await on('pkill', '-f', waiting);
       else execFileSync('docker', ['kill', `${lab}-${await on('hostname')}`]);
       const { exitCode, stderr } = await ended;
       await quorateJson('start', lab);
       await quorateJson('wait', lab);
-      expect([exitCode === 0, stderr]).toEqual([false, expect.stringContaining(`${lab} has its earlier data.`)]);
+      expect([exitCode === 0, stderr]).toEqual([false, expect.stringContaining(`${lab} has the new data.`)]);
+      expectWrites(await switches()).toEqual(['büro', 'ls0', 'since']);
+      await quorateJson(
+        'data',
+        'load',
+        lab,
+        /quorate data load \S+ (\S+\.db)/.exec(stderr)?.[1] ?? expect.fail(stderr),
+      );
       expect(await switches()).toEqual(['ls0']);
       await quorateJson('trace', lab, 'vm1', 'vm2', '--send');
     },

@@ -32,7 +32,7 @@ export interface ConductedRun {
   /** Whether the lab is in its original state. False if restoring it has failed. */
   isRolledBack(): boolean;
   /** The advice to give if restoring the lab has failed. By default the user is told to run `quorate finish`. */
-  readonly recoveryAdvice?: string;
+  readonly recoveryAdvice?: string | undefined;
 }
 
 /** Everything a run needs in order to start: its steps, and the hooks that `LiveRun` calls around them. */

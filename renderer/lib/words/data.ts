@@ -40,10 +40,10 @@ export const dataWords = {
     leftOut: 'Left out',
     confirmLoad: (lab: string) => `Load into ${lab}`,
     cancelExplanation: (lab: string) =>
-      `${lab} gets its earlier data back. If the lab has already begun to switch to the new data, what clients have written since then is lost.`,
-    restoringEarlierData: 'Restoring the earlier data…',
-    notLoaded: 'Not loaded',
+      `${lab} keeps its earlier data, unless it has already begun to switch to the new data. That switch is then completed.`,
+    cancelling: 'Cancelling the load…',
+    notCompleted: 'The load did not complete',
     cancelRunButton: 'Cancel loading',
-    runFooter: 'If loading fails, the lab gets its earlier data back.',
+    runFooter: 'The lab keeps its earlier data until the switch.',
   },
 } as const;

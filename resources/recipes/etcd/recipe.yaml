@@ -271,8 +271,17 @@ data:
   save: etcd-data save "$file"
   check: etcd-data check "$1"
   prepare: etcd-data prepare
-  load: etcd-data load "$1" "$lab-$loadId" $members
+  load: |
+    etcd-data load "$1" "$lab-$loadId" $members
+    # The link gets every write until etcd stops, and outlasts the switch.
+    ln /var/lib/etcd/member/snap/db "$work/replaced" || echo 'note The earlier data may lack the last writes before the switch.'
   switch:
+    # The leader stops last, so that its database has every acknowledged write.
+    - title: Stop the followers
+      on: all
+      run: |
+        [ -d /var/lib/etcd.new/member ] && systemctl is-active --quiet etcd || exit 0
+        etcdctl endpoint status -w json | jq -e '.[0].Status | .leader == .header.member_id' || systemctl stop etcd
     - { title: Stop etcd, on: all, run: '[ ! -d /var/lib/etcd.new/member ] || systemctl stop etcd' }
     - title: Put the restored data in place
       on: all

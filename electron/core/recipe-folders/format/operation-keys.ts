@@ -77,7 +77,7 @@ export const dataScriptsShape: YamlShape<FileData> = section('`data`', {
   ),
   load: required(
     scriptShape,
-    'Replaces the data atomically. If it fails, it must have changed nothing; after an exit code above 127, Quorate restores the earlier data. With `switch`, it runs on every member with the same `$loadId`, and only prepares the switch. The members get the file `$work/prepared` if an earlier script has written it.',
+    'Replaces the data atomically. If it fails, it must have changed nothing, unless its exit code is above 127. With `$add`, it must keep what clients write meanwhile, or fail. It can leave the data as it was at the switch in `$work/replaced`, which Quorate then keeps in place of the file of `save`. With `switch`, it runs on every member with the same `$loadId`, and only prepares the switch. The members get the file `$work/prepared` if an earlier script has written it.',
   ),
   discard: optional(
     scriptShape,
@@ -87,7 +87,7 @@ export const dataScriptsShape: YamlShape<FileData> = section('`data`', {
   switch: optional(
     stepListShape(),
     [],
-    'The steps that make all members use what `load` has prepared. They must be safe to repeat: `quorate finish` may run them again even after they have completed.',
+    'The steps that make all members use what `load` has prepared. They must stop all servers before they replace any data, and be safe to repeat. `quorate finish` runs them again, unless a server has run since, and so may have new writes.',
   ),
   user: userKey('these scripts'),
 });

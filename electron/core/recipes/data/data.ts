@@ -62,9 +62,9 @@ export interface LoadContext {
   readonly writableNode: string;
   /**
    * The file on this computer that backs up the data which the load replaces. It must be written before anything is
-   * replaced.
+   * replaced. A later write replaces its contents.
    */
-  readonly backupFile: { write(content: ByteChunks): Promise<void>; read(): ByteChunks };
+  readonly backupFile: { write(content: ByteChunks): Promise<void> };
   /** Opens another workspace, which is closed at the end of the load. */
   openWorkspace(node: string): Promise<DataWorkspace>;
   /**
@@ -73,13 +73,16 @@ export interface LoadContext {
    */
   reportFindings(findings: DataDescription): void;
   /**
-   * Stores whether the replacement of the data has begun. If Quorate is interrupted after that, `quorate finish` has to
-   * wait for the replacement, or complete it.
+   * Stores whether the replacement of the data has begun. If the load fails or is interrupted after that, the database
+   * may have either contents, and `quorate finish` has to wait for the replacement, or complete it.
    */
   recordReplacementBegun(hasBegun: boolean): Promise<void>;
 }
 
-/** The steps of a load, in this order. */
+/**
+ * The steps of a load, in this order. There are none for a rollback: clients can write at any time, to the old contents
+ * or to the new ones, and loading the backup would erase those writes.
+ */
 export interface DataLoad {
   /** Steps that change nothing that clients see, so a cancellation may interrupt them. */
   readonly prepare: readonly Step[];
@@ -90,11 +93,6 @@ export interface DataLoad {
   readonly replace: readonly Step[];
   /** Steps that fail if the product cannot work with the new contents. */
   readonly verify: readonly Step[];
-  /**
-   * Returns the steps that roll back to the old contents, or none if it is certain that they were not replaced.
-   * @param writableNode the node that accepts writes by then
-   */
-  rollBack(writableNode: string): readonly Step[];
 }
 
 /** The timeout of one command that reads or writes all data. */

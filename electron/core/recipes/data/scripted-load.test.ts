@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { rollbackStepId } from '../../../../shared/model/data.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import { buildSamplePlanInput, runningSampleListing } from '../../../../test/fakes/products/plans.ts';
 import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
@@ -8,6 +7,7 @@ import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
 import type { NodeCommand, Operator, StepTaskContext } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
 import type { LabContext } from '../lab.ts';
+import type { DataLoad, LoadContext } from './data.ts';
 import { createScriptedData } from './scripted-data.ts';
 import type { DataScripts } from './scripts.ts';
 
@@ -34,13 +34,14 @@ const workspaceOn = (node: string) =>
     folder: '/data',
     scriptCommand: (...words: string[]) => words,
     unpackCommand: () => ['unpack'],
-    streamScriptOutput: () => [],
+    streamScriptOutput: (script: string) => [script],
     uploadInput: ignore,
   }) as unknown as DataWorkspace;
 
 /** Only the script `load` can fail. */
-const operatorWith = (loadExitCode: number) =>
+const operatorWith = (loadExitCode: number, output = '') =>
   ({
+    run: async () => output,
     attempt: async ({ words }: NodeCommand) => ({
       exitCode: JSON.stringify(words).includes(onWriter.load) ? loadExitCode : 0,
       stdout: '',
@@ -61,58 +62,42 @@ const check = (scripts: DataScripts, lab = labWith()) =>
   );
 
 /** Checks the file in a healthy lab, and plans its load into this one. */
-const plan = async (scripts: DataScripts, lab = labWith()) =>
+const plan = async (scripts: DataScripts, lab = labWith(), context: Partial<LoadContext> = {}) =>
   (await check(scripts)).plan({
     lab,
     writableNode: 'node-1',
-    backupFile: { write: ignore, read: () => [] },
+    backupFile: { write: ignore },
     openWorkspace: async (node) => workspaceOn(node),
     reportFindings: () => {},
     recordReplacementBegun: ignore,
+    ...context,
   });
 
+async function runAll({ prepare, replace }: DataLoad, operator: Operator): Promise<void> {
+  for (const step of [...prepare, ...replace]) if (step.kind === 'procedure') await step.run(operator, task);
+}
+
 it.for([
-  ['rolls back after a failed switch', onAllMembers, 0, 'The switch failed', [rollbackStepId, 'switch-back:restart']],
-  ['rolls back after a killed script, which may have committed', onWriter, 137, 'was killed', [rollbackStepId]],
-  ['needs no rollback after a script that has failed by itself', onWriter, 1, 'exit code 1', []],
-  ['needs no rollback before the members switch', onAllMembers, 137, 'was killed', []],
-] as const)('%s', async ([, scripts, exitCode, error, rollback]) => {
-  const load = await plan(scripts);
-  const run = async () => {
-    for (const step of [...load.prepare, ...load.replace])
-      if (step.kind === 'procedure') await step.run(operatorWith(exitCode), task);
-  };
-  await expect(run()).rejects.toThrow(error);
-  expect(load.rollBack('node-1').map(({ id }) => id)).toEqual(rollback);
+  ['may have replaced the data after a failed switch', onAllMembers, 0, 'The switch failed', true],
+  ['may have replaced the data after a killed script', onWriter, 137, 'was killed', true],
+  ['has replaced nothing after a script that has failed by itself', onWriter, 1, 'exit code 1', false],
+  ['has replaced nothing before the members switch', onAllMembers, 137, 'was killed', false],
+] as const)('%s', async ([, scripts, exitCode, error, hasBegun]) => {
+  const records: boolean[] = [];
+  const load = await plan(scripts, labWith(), { recordReplacementBegun: async (one) => void records.push(one) });
+  await expect(runAll(load, operatorWith(exitCode))).rejects.toThrow(error);
+  expect(records.at(-1)).toBe(hasBegun);
 });
 
-it.for(['verify', 'stage'])(
-  'fails a rollback whose script `%s` reports lost data, and loads nothing',
-  async (script) => {
-    const load = await plan({ ...onWriter, prepare: 'stage' });
-    const runAll = async (steps: ReturnType<typeof load.rollBack>, operator: Operator) => {
-      for (const step of steps) if (step.kind === 'procedure') await step.run(operator, task);
-    };
-    await runAll([...load.prepare, ...load.replace], operatorWith(0));
-    const commands: string[] = [];
-    const reporting = (line: string) =>
-      ({
-        attempt: async ({ words }: NodeCommand) => {
-          const command = JSON.stringify(words);
-          commands.push(command);
-          return { exitCode: 0, stdout: command.includes(script) ? line : '', stderr: '' };
-        },
-      }) as unknown as Operator;
-    const hasLoaded = () => commands.some((command) => command.includes(onWriter.load));
-
-    await expect(runAll(load.rollBack('node-1'), reporting('loss backup:3: a row is rejected\n'))).rejects.toThrow(
-      'The earlier data could not be loaded completely: a row is rejected',
-    );
-    expect(hasLoaded()).toBe(false);
-    await runAll(load.rollBack('node-1'), reporting('error backup:3: a comment is rejected\n'));
-    expect(hasLoaded()).toBe(true);
-  },
-);
+it.for([
+  ['', ['cat /data/own/save/file']],
+  ['found', ['cat /data/own/save/file', 'cat /data/own/work/replaced']],
+] as const)('keeps the data of the switch if the script has left it (%s)', async ([output, sources]) => {
+  const written: unknown[] = [];
+  const backupFile = { write: async (content: unknown) => void written.push(content) };
+  await runAll(await plan(onWriter, labWith(), { backupFile }), operatorWith(0, output));
+  expect(written.flat()).toEqual(sources);
+});
 
 it.for<Partial<NodeView>>([{ cut: true }, { state: 'paused' }, { state: 'stopped' }])(
   'refuses a member with %o at the check and at the load, if all members have to switch',

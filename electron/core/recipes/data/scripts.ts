@@ -49,10 +49,6 @@ export interface ScriptCall {
 export const getScriptFilePath = ({ workspace }: DataServer, scriptName: ScriptCall['scriptName']): string =>
   `${workspace.folder}/own/${scriptName}/file`;
 
-/** Whether the text of a script has `$name` or `${name}`. */
-export const readsVariable = (scriptText: string, name: 'file' | 'work'): boolean =>
-  new RegExp(String.raw`\$\{?${name}\b`).test(scriptText);
-
 /**
  * Runs a script and shows its progress. A non-zero exit code is returned, not thrown.
  * @throws LabError 'command/timeout' | 'cancelled'
@@ -102,6 +98,6 @@ function buildPreamble(
   if (scriptName === 'save') return [declareFile];
   // `accepts` lists the kinds of input beyond one plain file, such as archives or several files.
   const acceptsOnlyOneFile = scripts.accepts.length === 0;
-  const needsFile = acceptsOnlyOneFile || readsVariable(scripts[scriptName] ?? '', 'file');
+  const needsFile = acceptsOnlyOneFile || /\$\{?file\b/.test(scripts[scriptName] ?? '');
   return needsFile ? [...setArguments, `${declareFile}; cp -r "$1" "$file"`] : setArguments;
 }

@@ -1,4 +1,3 @@
-import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removePath } from '../../../lib/file-in-use.ts';
@@ -9,7 +8,7 @@ import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
 const getBackupFolder = (stateFolder: string): string => join(stateFolder, 'earlier-data');
 
 /**
- * The backup of the data that a load (`quorate data`) replaces, used for the rollback. It is stored as
+ * The backup of the data that a load (`quorate data`) replaces, with which the user can undo it. It is stored as
  * `earlier-data/LAB-MILLISECONDS.db` in the state folder.
  */
 export class DataBackup {
@@ -36,10 +35,6 @@ export class DataBackup {
       throw new LabError('command/failed', message, { cause });
     }
     this.isWritten = true;
-  }
-
-  async *read(): AsyncGenerator<Uint8Array> {
-    yield* createReadStream(this.path, { highWaterMark: 2 ** 19 });
   }
 
   /** Deletes the backup, for a load that did not replace the data after all. */

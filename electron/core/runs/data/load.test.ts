@@ -7,7 +7,7 @@ import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { Step } from '../../steps/step.ts';
 import { DataBackup, removeDataBackups } from './data-backup.ts';
-import { loadOrRollBack } from './load.ts';
+import { buildLoadRun } from './load.ts';
 
 const steps = (...ids: string[]) => ids.map((id) => ({ id }) as Step);
 
@@ -21,40 +21,37 @@ function stateWith(files: Record<string, string>) {
 }
 
 it.for([
-  [/^$/, 'replace', true, ['replaced']],
-  [/^prepare/, '', true, ['previous']],
-  [/^settled/, 'replace writer:1 undo:1', true, ['previous']],
-  [/^replace|^undo:1/, 'replace writer:1 undo:1 writer:2 undo:2', true, ['previous']],
-  [/^replace|^undo/, 'replace writer:1 undo:1 writer:2 undo:2 writer:3 undo:3', false, ['previous', 'replaced']],
-  [/^replace|^writer/, 'replace writer:1', false, ['previous', 'replaced']],
-] as const)('if the steps %s fail, a cancel waits for "%s"', async ([failing, uninterrupted, isBack, files]) => {
+  [/^$/, 'replace', ['replaced'], null],
+  [/^keep/, '', ['previous'], null],
+  [/^refuse/, '', ['previous'], null],
+  [/^replace/, 'replace', ['previous', 'replaced'], 'The switch had begun'],
+  [/^settled/, 'replace', ['previous', 'replaced'], 'has the new data'],
+] as const)('never rolls back if the steps %s fail', async ([failing, uninterrupted, files, advice]) => {
   const { state, kept } = stateWith({ 'a-1.db': 'previous' });
-  const earlier = new DataBackup(state, 'a');
-  const load = {
-    prepare: steps('prepare', 'keep'),
-    replace: steps('replace'),
-    verify: [],
-    rollBack: () => steps('undo'),
-  };
+  const backup = new DataBackup(state, 'a');
+  const load = { prepare: steps('keep', 'refuse'), replace: steps('replace'), verify: [] };
   const finished: string[] = [];
   const run = async (all: readonly Step[]) => {
     for (const { id } of all) {
       if (failing.test(id)) throw new LabError('command/failed', `${id} failed.`);
-      if (id === 'keep') await earlier.write([Buffer.from('replaced')]);
+      if (id === 'keep') await backup.write([Buffer.from('replaced')]);
     }
   };
   const finish = (all: readonly Step[]) => {
-    expect(kept(), 'what a kill would leave').toContain('replaced');
     finished.push(...all.map(({ id }) => id));
     return run(all);
   };
-  const conducted = loadOrRollBack(load, 'nb', buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []), earlier);
+  const progress = { hasBegun: () => finished.length > 0, onReplaced: async () => {} };
+  const view = buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []);
+  const conducted = buildLoadRun(load, 'nb', view, { backup, progress });
   const error = await conducted.conduct({ run, runUncancellable: finish }).then(
     () => '',
     ({ message }: Error) => message,
   );
   expect(error).toMatch(failing);
-  expect([finished.join(' '), conducted.isRolledBack(), kept()]).toEqual([uninterrupted, isBack, files]);
+  expect([finished.join(' '), conducted.isRolledBack(), kept()]).toEqual([uninterrupted, uninterrupted === '', files]);
+  if (advice !== null)
+    expect(conducted.recoveryAdvice).toMatch(new RegExp(`${advice}.*quorate data load .*a-\\d+\\.db`));
 });
 
 it('keeps nothing of a file whose stream breaks', async () => {
@@ -84,10 +81,9 @@ it('does not take an observation from before the switch as proof that the lab wo
     for (const step of all)
       if (step.kind === 'wait') missing.push(step.unmet(before), step.unmet(seenAt(Date.now() + 1)));
   };
-  const load = { prepare: [], replace: [], verify: [], rollBack: () => [] };
-  await loadOrRollBack(load, database.id, before, new DataBackup(stateWith({}).state, 'a')).conduct({
-    run,
-    runUncancellable: run,
-  });
+  const load = { prepare: [], replace: [], verify: [] };
+  const backup = new DataBackup(stateWith({}).state, 'a');
+  const progress = { hasBegun: () => true, onReplaced: async () => {} };
+  await buildLoadRun(load, database.id, before, { backup, progress }).conduct({ run, runUncancellable: run });
   expect(missing).toEqual(['node-1 has not responded since the load', null]);
 });

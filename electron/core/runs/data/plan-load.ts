@@ -2,16 +2,18 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LoadResult } from '../../../../shared/model/data.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
 import { withFindings } from '../../recipes/data/description.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { listContainerIds } from '../recovery/open-changes.ts';
+import { getNodeChangeTime, listContainerIds } from '../recovery/open-changes.ts';
 import type { ConductedRun, RunPlan } from '../run-plan.ts';
 import { DataBackup } from './data-backup.ts';
 import { findDatabase } from './find-database.ts';
-import { loadOrRollBack } from './load.ts';
+import { buildLoadRun } from './load.ts';
 import { requireDataSupport, findNodeWithAllWrites, refuseDataLoss, refuseUnwritable } from './refusals.ts';
 import { requireEarlierResult, type DataTransfer } from './transfer.ts';
 
@@ -27,8 +29,7 @@ export const describeLoadRun = ({ inputNamesText, request: { lab, add } }: DataT
  * Plans the run that loads a transfer's files into a lab. A transfer is one upload of the user's files into a node.
  * `DataTransfer.preview` must have checked the files.
  *
- * The recipe plans the steps of the load. If they fail, the run rolls back to a backup of the earlier data. When the
- * run ends, it closes the transfer.
+ * The recipe plans the steps of the load. When the run ends, it closes the transfer.
  * @throws LabError 'input/*'
  */
 export async function planLoad(
@@ -47,9 +48,10 @@ export async function planLoad(
   const unfinishedLoadRecord = {
     title: run.title,
     containers: listContainerIds(lab.resources),
-    rest: { do: 'load-data' },
+    rest: { do: 'load-data', starts: listNodeStarts(lab.resources) },
   } as const;
   let result: LoadResult = { ...checkedFiles.preview, earlierData: backup.path };
+  let hasReplacementBegun = false;
   const load = checkedFiles.plan({
     lab,
     writableNode,
@@ -61,20 +63,24 @@ export async function planLoad(
       result = withFindings(result, findings);
     },
     // The load calls this when it begins to replace the data, so that an interruption can be recovered from.
-    recordReplacementBegun: async (hasBegun) =>
-      hasBegun ? deps.openChanges?.store(run.lab, unfinishedLoadRecord) : deps.openChanges?.remove(run.lab),
+    recordReplacementBegun: async (hasBegun) => {
+      await (hasBegun ? deps.openChanges?.store(run.lab, unfinishedLoadRecord) : deps.openChanges?.remove(run.lab));
+      hasReplacementBegun = hasBegun;
+    },
   });
   transfer.checkedLoad = null; // The checked files can be loaded only once.
-  const loadWithRollback = loadOrRollBack(load, dataSupport.database, requireView(lab), backup);
+  const onReplaced = async () => {
+    await deps.openChanges?.removeDueData(run.lab);
+    await deps.openChanges?.remove(run.lab);
+  };
+  const progress = { hasBegun: () => hasReplacementBegun, onReplaced };
+  const loadRun = buildLoadRun(load, dataSupport.database, requireView(lab), { backup, progress });
   let isLoaded = false;
   const conduct: ConductedRun['conduct'] = async (conductor) => {
     try {
-      await loadWithRollback.conduct(conductor);
+      await loadRun.conduct(conductor);
       isLoaded = true;
     } finally {
-      // After a success or a rollback, nothing is left to finish. Only a failed rollback keeps the record.
-      const hasRollbackFailed = !loadWithRollback.isRolledBack();
-      if (!hasRollbackFailed) await deps.openChanges?.remove(run.lab);
       // Close the transfer while this run still has the lab's lock. A failure to close does not undo the load, and the
       // caller of the RPC `data.close` gets that error later.
       await transfer.close().catch(() => undefined);
@@ -84,7 +90,13 @@ export async function planLoad(
   return {
     ...run,
     steps: [],
-    conductedRun: { ...loadWithRollback, conduct },
+    conductedRun: {
+      conduct,
+      isRolledBack: () => loadRun.isRolledBack(),
+      get recoveryAdvice() {
+        return loadRun.recoveryAdvice;
+      },
+    },
     getLoadResult: () => (isLoaded ? result : null),
     replan: keepSameSteps,
     closeTerminals: closeNoTerminals,
@@ -97,19 +109,53 @@ const keepSameSteps: RunPlan['replan'] = async () => null;
 /** A load removes no nodes, so all terminals stay usable. Returns the number of closed terminals. */
 const closeNoTerminals: RunPlan['closeTerminals'] = () => 0;
 
+/** Lists when each container last started or stopped, in the order of {@link listContainerIds}. */
+const listNodeStarts = ({ nodes }: FoundResources): (number | null)[] =>
+  nodes.toSorted((a, b) => (a.id < b.id ? -1 : 1)).map(getNodeChangeTime);
+
 /**
- * Plans what `quorate finish` does after a load that was interrupted while it replaced the data. In some databases, all
- * members first stage the new data, and then switch to it (`planSwitchToStagedData`). The plan then completes that
- * switch, which needs all nodes. For any other database, it only waits until a server accepts writes.
+ * Plans what `quorate finish` does after a load that was interrupted while it replaced the data. Usually it only waits
+ * until a server accepts writes.
+ *
+ * In some databases, all members first stage the new data, and then stop to switch to it (`planSwitchToStagedData`).
+ * The plan completes that switch, which needs all nodes, unless a server may have run since: the switch would erase
+ * what it has acknowledged. `planStart` then starts the other servers with the data that they have.
  */
-export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
+export async function planRestOfLoad(
+  deps: RunsDeps,
+  lab: string,
+  { title, starts }: { readonly title: string; readonly starts?: readonly (number | null)[] | undefined },
+  planStart: () => Promise<RunPlan>,
+): Promise<RunPlan> {
   const { recipe, ...labState } = await readLab(deps, lab);
   const nodesNotRunning = labState.resources.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
   const { database, planSwitchToStagedData } = requireDataSupport(recipe, lab);
-  if (planSwitchToStagedData !== undefined && nodesNotRunning.length > 0)
-    throw new LabError('input/invalid', `The load needs all nodes, including ${formatList(nodesNotRunning)}.`, {
-      fix: 'Start or resume them first.',
-    });
+  const forgetUnfinishedLoad = async () => deps.openChanges?.remove(lab);
+  const plan = { kind: 'finish', lab, title, replan: keepSameSteps, closeTerminals: closeNoTerminals } as const;
+  if (planSwitchToStagedData !== undefined) {
+    if (nodesNotRunning.length > 0)
+      throw new LabError('input/invalid', `The load needs all nodes, including ${formatList(nodesNotRunning)}.`, {
+        fix: 'Start or resume them first.',
+      });
+    const { replicas = [] } = requireView(labState).databases.find(({ id }) => id === database) ?? {};
+    const hasNodeRestarted = starts !== undefined && starts.join() !== listNodeStarts(labState.resources).join();
+    const areAllServersDown =
+      replicas.length > 0 && replicas.every(({ answers, asking }) => !answers && asking !== true);
+    if (hasNodeRestarted || !areAllServersDown) {
+      const leaveOut: Step = {
+        kind: 'work',
+        id: 'leave-out-switch',
+        title: 'Leave out the rest of the switch',
+        timeout: 30_000,
+        commandLines: [],
+        run: async ({ note }) => {
+          await forgetUnfinishedLoad();
+          note(`clients may have written since. If ${lab} has its earlier data, run \`quorate data load\` again`);
+        },
+      };
+      return { ...plan, steps: [leaveOut], planNext: planStart };
+    }
+  }
   const unmet = (view: LabView) =>
     findNodeWithAllWrites(view, database) === null ? 'no single server accepts writes' : null;
   const steps: readonly Step[] = [
@@ -123,14 +169,14 @@ export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string)
       exportedCommands: [],
     },
   ];
-  const forgetUnfinishedLoad = async () => deps.openChanges?.remove(lab);
-  return {
-    kind: 'finish',
-    lab,
-    title,
-    steps,
-    onDone: forgetUnfinishedLoad,
-    replan: keepSameSteps,
-    closeTerminals: closeNoTerminals,
+  const onDone = async () => {
+    if (planSwitchToStagedData !== undefined) await deps.openChanges?.removeDueData(lab);
+    await forgetUnfinishedLoad();
   };
+  // A retry could repeat the switch after the servers have been started, which only a new plan can tell.
+  const refuseRetry = () =>
+    Promise.reject(
+      new LabError('input/invalid', 'The switch cannot be retried.', { fix: quoteRemedy(lab, { do: 'finish' }) }),
+    );
+  return { ...plan, steps, onDone, ...(planSwitchToStagedData && { replan: refuseRetry }) };
 }

@@ -1,4 +1,4 @@
-import { formatDataCounts, rollbackStepId, type OmittedData } from '../../../../shared/model/data.ts';
+import { formatDataCounts, type OmittedData } from '../../../../shared/model/data.ts';
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
@@ -61,12 +61,6 @@ const procedureStep = (id: string, title: string, run: StepOf<'procedure'>['run'
 });
 
 /**
- * Returns the UUID of NB_Global in a backup. It shows whether a restore has happened, because a restore gives every row
- * a new UUID.
- */
-const getGlobalUuid = (backup: string) => [...parseLabBackup(backup).rows('NB_Global').keys()].join();
-
-/**
  * Implements saving and loading a lab's data for OVN recipes, with `ovsdb-client backup` and `restore` of the
  * Northbound. `save` returns a backup. `check` reads a user's file, adapts it to the lab, and returns a description of
  * it together with the plan that loads it. A restore is a single transaction.
@@ -113,18 +107,14 @@ export function northboundData({
       },
     );
 
-  /**
-   * Plans a load on the node whose server accepts writes. The present Northbound is backed up first. A rollback
-   * restores that backup if the Northbound has been replaced.
-   */
+  /** Plans a load on the node whose server accepts writes. The present Northbound is backed up first. */
   function planLoad(context: LoadContext, newContents: OvsdbContents): DataLoad {
     const node = context.writableNode;
-    let previousBackup: string | null = null;
     const replaceStep = procedureStep(
       'restore',
       "Replace the Northbound, and keep the lab's settings",
       async (operator) => {
-        previousBackup = await readBackup(node, operator);
+        const previousBackup = await readBackup(node, operator);
         // Store the backup, and record that the replacement begins, in case this run is interrupted.
         await context.backupFile.write([Buffer.from(previousBackup)]);
         await context.recordReplacementBegun(true);
@@ -132,20 +122,7 @@ export function northboundData({
         return formatDataCounts(countNorthboundObjects(newContents));
       },
     );
-    const rollbackStep = (writableNode: string) =>
-      procedureStep(rollbackStepId, 'Restore the earlier Northbound', async (operator) => {
-        if (previousBackup === null) return 'it was not replaced';
-        const isUnchanged = getGlobalUuid(previousBackup) === getGlobalUuid(await readBackup(writableNode, operator));
-        if (isUnchanged) return 'it was not replaced';
-        await operator.run(buildRestoreCommand(writableNode, 'earlier-northbound.db', previousBackup));
-        return formatDataCounts(countNorthboundObjects(parseLabBackup(previousBackup)));
-      });
-    return {
-      prepare: [],
-      replace: [replaceStep],
-      verify: [syncStep(node)],
-      rollBack: (writableNode) => [rollbackStep(writableNode)],
-    };
+    return { prepare: [], replace: [replaceStep], verify: [syncStep(node)] };
   }
 
   return {

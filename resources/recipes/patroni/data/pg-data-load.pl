@@ -26,9 +26,13 @@ sub run {
   }
   Undo::retire($plan->{removals}, $switch, $observer, $present);
   $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP);
-  return if eval { commit($switch); 1 };
-  print STDERR $@;
-  exit $outcome_unknown;
+  if (!eval { commit($switch); 1 }) {
+    print STDERR $@;
+    exit $outcome_unknown;
+  }
+  # With `add`, the new databases have all writes.
+  return if Operation::is_adding() || eval { Undo::save_again($plan, $observer, $present); 1 };
+  Report::line(note => 'The earlier data may lack the last writes before the switch: ' . Report::one_line($@));
 }
 
 sub commit {

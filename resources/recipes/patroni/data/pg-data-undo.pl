@@ -62,4 +62,31 @@ sub retire {
   $switch->run("ALTER ROLE $_ NOLOGIN", "COMMENT ON ROLE $_ IS '$id'") for map { Session::identifier($_) } @{ $removals->{roles} };
 }
 
+sub transaction_snapshot { $_[0]->value('SELECT pg_current_snapshot()') }
+
+# Clients can write between `save` and the switch. The replaced databases still exist under other names, and nobody writes to them any
+# more, so they are saved again. `$before` has the databases from before the switch.
+sub save_again {
+  my ($plan, $session, $before) = @_;
+  my $saved = Operation::stored('saved');
+  # No client has written if the switch is the only transaction that has ended since.
+  my ($next_id) = $saved->{snapshot} =~ /\A(\d+):\1:\z/;
+  return if defined $next_id && transaction_snapshot($session) eq sprintf '%1$d:%1$d:', $next_id + 1;
+  my $path = Operation::path('replaced');
+  my $out  = Operation::open_file('>', "$path.new");
+  Dump::append($out, header($plan, $session, $before));
+  # The switch has changed the roles, so they come from the first file.
+  my $first = Operation::open_file('<', $saved->{path});
+  seek $first, $saved->{roles_from}, 0;
+  read($first, my $roles, $saved->{roles_to} - $saved->{roles_from}) // die "$saved->{path} cannot be read: $!\n";
+  Dump::append($out, $roles);
+  Process::monitored(\&Operation::require_free_disk, sub {
+    for my $database (grep { $_ && $_->{allows_connections} } map { $before->{$_} } Check::replaced_names($plan)) {
+      Save::write_database($out, $database, $session->value("SELECT datname FROM pg_database WHERE oid = $database->{oid}"));
+    }
+  });
+  Save::end_file($out, $path);
+  rename "$path.new", $path or die "$path cannot be stored: $!\n";
+}
+
 1;

@@ -20,7 +20,6 @@ sub switch_to {
   $before->{role} eq 'master' or die "this node is no longer the primary\n";
   my @replicas = map { $before->{$_} =~ /^ip=([^,]+),port=([1-9]\d*),state=online/ ? [ '-h', $1, '-p', $2 ] : () } grep { /^slave\d+$/ } keys %$before;
   my $limit = 120 + 20 * $seconds;
-  delay_failover($seconds > 2 ? 10 + 5 * $seconds : 0);
 
   my $listener = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 1, Timeout => 30) or die "listen: $@\n";
   write_file('port', $listener->sockport);
@@ -88,7 +87,7 @@ sub unfinished_work {
 sub on_sentinel { live('-t', 2, '-p', port_of('sentinel', 26379), '-h', @_) }
 sub sentinel    { on_sentinel(shift, 'SENTINEL', @_) }
 
-# If this node dies, the rollback on the new primary must find a Sentinel's earlier value. A Sentinel has no keys, so the name of a
+# If this node dies, the next load on the new primary must find a Sentinel's earlier value. A Sentinel has no keys, so the name of a
 # disabled user holds it.
 sub marker_user { "quorate-down-after-$_[0]" }
 
