@@ -5,7 +5,8 @@ import { buildSamplePlanInput } from '../../test/fakes/products/plans.ts';
 import { readRequest } from '../core/requests/request.ts';
 import { emptyLab } from '../core/runs/read-lab.ts';
 import { formatCommandLine } from '../core/steps/command-line.ts';
-import { ExecutionRecord } from '../core/steps/execution-record.ts';
+import { fillCommand } from '../core/steps/lab-secrets.ts';
+import { findSecrets } from '../lib/secrets/find-secrets.ts';
 import { formatPlanAsScript } from '../core/steps/to-script.ts';
 import { createDockerCommandLines } from '../engines/docker/command-lines.ts';
 import { recipes } from './index.ts';
@@ -82,14 +83,30 @@ it('gives each product of incus-ovn its own parameters, once', () => {
   expect(find('ovn-cms-options=')).toEqual([expect.stringContaining('ovs-vsctl')]);
 });
 
-it('shows a secret neither in the commands of a run nor in a script', () => {
-  const steps = planDeploy('incus', { 'loki.auth.password': String.raw`it's "very" \private`, 'user.token': 'no1' });
-  const engineCommands = createDockerCommandLines('docker');
-  const views = new ExecutionRecord(steps, engineCommands, 'a').buildStepViews();
-  const script = formatPlanAsScript(steps, { lab: 'a', engineCommands, title: 'T' });
-  for (const text of [JSON.stringify(views), script]) {
-    expect(text).not.toMatch(/private|no1/);
-    expect(text).toContain('loki.auth.password=••••••');
-  }
-  expect(script).toMatch(/^echo 'Replace each .* loki.auth.password or user.token.*; exit 1$/m);
+it.each([
+  ['postgres', 'app.password', String.raw`app.password = 'it''s "a" \\b'`],
+  ['ovn-raft', 'external_ids:a-password', String.raw`external_ids:a-password="it's \"a\" \\b"`],
+  ['incus', 'loki.auth.password', String.raw`loki.auth.password=it's "a" \b`],
+])('%s quotes a secret as it quotes other values', (recipe, key, expected) => {
+  const texts = planDeploy(recipe, { [key]: '<secret:a>' })
+    .flatMap((step) => (step.kind === 'commands' ? step.chains.flat() : []))
+    .map((command) => fillCommand(command, { a: String.raw`it's "a" \b` }))
+    .flatMap(({ words, stdin = [] }) => [...words, ...stdin]);
+  expect(texts).toContainEqual(expect.stringContaining(expected));
+});
+
+it('stops a script whose commands have a marker', () => {
+  const steps = planDeploy('incus', { 'loki.auth.password': '<secret:a>' });
+  const script = formatPlanAsScript(steps, {
+    lab: 'a',
+    engineCommands: createDockerCommandLines('docker'),
+    title: 'T',
+  });
+  expect(script).toMatch(/^echo 'Replace each <secret:a> .*; exit 1$/m);
+});
+
+it('takes no default of a built-in recipe for a secret', () => {
+  for (const { info } of recipes.values())
+    for (const { key, default: value } of [...info.parameters, ...info.actions.flatMap((one) => one.parameters)])
+      expect(findSecrets(key, typeof value === 'string' ? value : ''), `${info.kind} ${key}`).toEqual([]);
 });

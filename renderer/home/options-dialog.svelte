@@ -26,6 +26,13 @@
   import { listZones } from '../../shared/model/zones.ts';
   import { toZoneField } from '../../shared/model/zone-layout.ts';
   import { listCustomisationFields } from './customisation.ts';
+  import SecretFields from '../parts/secret-fields.svelte';
+  import {
+    isMultilineSecret,
+    listMissingSecrets,
+    pickSecrets,
+    type SecretValues,
+  } from '../../shared/model/secret-markers.ts';
 
   /**
    * The dialog that deploys a recipe with options: name, engine, nodes, zones, memory and the recipe's settings. The
@@ -53,11 +60,18 @@
 
   /** The actions of a lab file that run after the deploy. The form shows them, but they cannot be edited. */
   const followUps = $derived(initialRequest.then ?? []);
-  const input = $derived({
+  const formInput = $derived({
     ...toDeployRequestInput(recipe.kind, form, recipe.parameters),
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version.hash }),
     ...(followUps.length === 0 ? {} : { then: followUps.map((followUp) => ({ ...followUp })) }),
   });
+  let typedSecrets = $state.raw<SecretValues>({});
+  const secretNames = $derived(listMissingSecrets(formInput));
+  const input = $derived({
+    ...formInput,
+    ...(secretNames.length > 0 && { secrets: pickSecrets(secretNames, typedSecrets) }),
+  });
+  const isValid = $derived(validationError === null && listMissingSecrets(input, input.secrets).length === 0);
   const errors = $derived(groupDeployFormErrors(validationError ?? deployError, recipe.parameters));
   const getFieldError = (field: string) => ({
     error: errors.byField.get(field)?.message,
@@ -212,7 +226,7 @@
     novalidate
     onsubmit={(event) => {
       event.preventDefault();
-      if (validationError === null && !isDeploying) void deploy();
+      if (isValid && !isDeploying) void deploy();
     }}
   >
     <div class="column">
@@ -252,6 +266,11 @@
           />
         {/snippet}
       </Field>
+      <SecretFields
+        names={secretNames}
+        bind:values={typedSecrets}
+        isMultiline={(name) => isMultilineSecret(formInput, name)}
+      />
       <EngineTargetFields bind:targetName={form.engineTarget} bind:usesVms={form.vm} {getFieldError} />
       <ParameterField
         parameter={nodesParameter}
@@ -314,13 +333,13 @@
     {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
     <Button
-      disabled={isDeploying || validationError !== null}
+      disabled={isDeploying || !isValid}
       title={words.home.stepByStepTooltip(recipe.title)}
       onclick={() => void deploy({ ...input, settings: { ...input.settings, form: false } })}
     >
       {words.home.stepByStep}
     </Button>
-    <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={validationError !== null}>
+    <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={!isValid}>
       {validRequest === null ? words.home.deployButton : words.options.deployNamedLab(validRequest.name)}
     </Button>
   {/snippet}

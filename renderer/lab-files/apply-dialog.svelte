@@ -16,6 +16,8 @@
   import Notice from '../parts/notice.svelte';
   import TaskDialog from '../parts/task-dialog.svelte';
   import { chooseLabFileToApply, readLabFileUpload } from './choose-file.ts';
+  import SecretFields from '../parts/secret-fields.svelte';
+  import { pickSecrets, type SecretValues } from '../../shared/model/secret-markers.ts';
 
   /** The dialog that shows what a lab file would change in an existing lab, and applies it on confirmation. */
   interface Props {
@@ -36,6 +38,10 @@
   const preview = $derived(comparison.value?.preview ?? null);
   const isApplicable = $derived(preview !== null && preview.refusal === null && preview.changes.length > 0);
   let interrupted = $state<InterruptedActionChoice>();
+  let typedSecrets = $state.raw<SecretValues>({});
+  const secretNames = $derived(preview?.secretNames ?? []);
+  const secrets = $derived(pickSecrets(secretNames, typedSecrets));
+  const hasAllSecrets = $derived(Object.keys(secrets).length === secretNames.length);
 
   function confirm(): void {
     if (comparison.value === null) return;
@@ -43,7 +49,14 @@
       upload,
       preview: { fingerprint },
     } = comparison.value;
-    void shell.awaitOrShowError(apply({ ...upload, fingerprint, ...(interrupted && { interrupted }) }));
+    void shell.awaitOrShowError(
+      apply({
+        ...upload,
+        fingerprint,
+        ...(interrupted && { interrupted }),
+        ...(secretNames.length > 0 && { secrets }),
+      }),
+    );
     // The lab's page shows each run of the apply.
     shell.router.go({ page: 'lab', lab });
     onClose();
@@ -87,6 +100,7 @@
         {/each}
       </ol>
     {/if}
+    {#if preview.refusal === null}<SecretFields names={secretNames} bind:values={typedSecrets} />{/if}
     {#each preview.notes as note (note)}<p class="sub t12">{note}</p>{/each}
     {#if preview.refusal !== null}
       <ErrorNotice error={preview.refusal} />
@@ -108,7 +122,7 @@
     <Button onclick={() => void chooseLabFileToApply(shell, lab)}>{labFileWords.chooseOther}</Button>
     <Button
       kind={preview !== null && preview.losses.length > 0 ? 'danger-primary' : 'primary'}
-      disabled={!isApplicable || (preview?.interruptedAction !== null && interrupted === undefined)}
+      disabled={!isApplicable || !hasAllSecrets || (preview?.interruptedAction !== null && interrupted === undefined)}
       onclick={confirm}
     >
       {labFileWords.confirmApply(lab)}

@@ -2,9 +2,10 @@ import * as v from 'valibot';
 import type { WireError } from '../errors.ts';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 import type { LabRequest, RequestInput } from './request.ts';
+import { secretValuesInput } from './secret-markers.ts';
 
 /** The keys of a lab file that Quorate writes. `zones` lists the zone of each node. */
-export type LabFileContent = Omit<RequestInput, 'zones'> & Pick<LabRequest, 'zones'>;
+export type LabFileContent = Omit<RequestInput, 'zones' | 'secrets'> & Pick<LabRequest, 'zones'>;
 
 /** A lab file that would deploy an existing lab again. */
 export interface ExportedLabFile {
@@ -36,6 +37,8 @@ export const labFileApplication = v.strictObject({
   /** From the preview. If the changes are no longer those of the preview, the request is refused. */
   fingerprint: v.string(),
   interrupted: v.optional(interruptedActionChoice),
+  /** The values of the preview's `secretNames`. */
+  secrets: v.optional(secretValuesInput),
 });
 export type LabFileApplication = v.InferOutput<typeof labFileApplication>;
 
@@ -61,6 +64,8 @@ export interface LabFilePreview {
   readonly refusal: WireError | null;
   /** The action that an earlier apply did not finish. The user has to choose whether to repeat or skip it. */
   readonly interruptedAction: string | null;
+  /** The names of the markers in the new actions, whose values the user has to give. Missing if there are none. */
+  readonly secretNames?: readonly string[];
   /** Identifies these changes of this lab. */
   readonly fingerprint: string;
 }

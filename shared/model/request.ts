@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { secretValuesInput, type SecretValues } from './secret-markers.ts';
 
 /**
  * The limits on the number of nodes in a lab. `usualMax` is the maximum of most recipes, and no recipe allows more than
@@ -70,7 +71,7 @@ export type LabConfig = Readonly<Record<string, string>>;
 /** Whether an entry of `packages` is the path of a file, and not the name of a package. */
 export const isPackageFile = (entry: string): boolean => /[/\\]|\.deb$/i.test(entry);
 
-/** The complete input of a deploy, with all defaults. Also stored in the label `io.quorate.spec`. */
+/** The complete input of a deploy, with all defaults. The label `io.quorate.spec` has it with markers for secrets. */
 export interface LabRequest {
   /** Name of the lab. */
   readonly name: string;
@@ -102,6 +103,10 @@ export interface LabRequest {
   readonly vm?: true;
   /** The follow-ups: actions to run once the lab is healthy. The nodes record which of them have run. */
   readonly then?: readonly NextAction[];
+  /** Only until the deploy is planned: the values that the user has given for the markers in this request. */
+  readonly secrets?: SecretValues;
+  /** Only in a label: the fields that look like secrets, but are a choice or a default, e.g. `settings.auth`. */
+  readonly plainFields?: readonly string[];
 }
 
 /** The keys with which a lab gets the user's own packages, build, parameters and data. */
@@ -201,6 +206,8 @@ export const requestInput = v.strictObject({
   layer: v.optional(v.string()),
   layerVersion: v.optional(v.string()),
   config: v.optional(settingsInput),
+  /** The values of the markers in `settings`, `config` and `then`. A lab file cannot have this key. */
+  secrets: v.optional(secretValuesInput),
   data: v.optional(textList),
   on: v.optional(v.string()),
   vm: v.optional(v.boolean()),

@@ -106,7 +106,7 @@ describe.each(cases)('$recipe', { timeout: 480_000 }, ({ recipe, settings = [], 
     await expectParameters('node-3');
     if (recipe === 'valkey') await succeed('do', lab, 'failover');
     expect(Object.keys((await inspectWithCli(lab)).request.config ?? {})).toEqual(Object.keys(config));
-    for (const verb of ['inspect', 'script']) await succeed(verb, lab, '--json');
+    for (const verb of ['inspect', 'script', 'export']) await succeed(verb, lab, '--json');
   });
 
   test('keeps them in a lab that is formed step by step', async () => {

@@ -20,9 +20,11 @@ import { printNote, printResult, requireConsent, requireEngine, type CliContext 
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
+import { askForSecrets, type SecretOptions } from './secret-options.ts';
+import { maskSettings } from '../../lib/secrets/separate-secrets.ts';
 
 /** The options of `quorate apply`. */
-export interface ApplyOptions extends ApprovalOptions {
+export interface ApplyOptions extends ApprovalOptions, SecretOptions {
   readonly name?: string;
   readonly dryRun?: true;
   /** What to do with an action that an earlier apply started and did not finish. */
@@ -57,7 +59,10 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const plan = await planApply(cli, currentLab, input);
   const { changes, losses } = plan;
   const versionCaveat = otherVersion === undefined ? '' : ', apart from the version of its recipe';
-  printResult(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
+  const actions = changes.actions.map((action) => ({ ...action, with: maskSettings(action.with) }));
+  printResult(cli, 'apply', { lab, ...changes, actions, otherVersion }, () =>
+    formatChanges(lab, changes, versionCaveat),
+  );
   if (otherVersion !== undefined)
     printNote(
       cli,
@@ -72,9 +77,11 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
     options.interrupted,
     `${formatCommand('apply', '--interrupted', 'repeat')} or ${formatCommand('apply', '--interrupted', 'skip')}`,
   );
+  const secrets = await askForSecrets(cli, { then: changes.actions }, input.secrets);
   if (losses.length > 0) await requireConsent(cli, options, `${losses.join(' ')} Go on?`, 'Nothing was changed.');
   await applyPlan(cli, plan, {
     interrupted: options.interrupted,
+    secrets,
     signal: cli.signal,
     // The runs' events are not printed as JSON lines, so that the output with `--json` stays one document.
     followRun: (runId) => followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false }),
@@ -100,7 +107,12 @@ async function readPinnedLabFile(cli: CliContext, path: string, options: ApplyOp
     return withoutUsedFiles(pinned.input, (lab) => readLab(cli, lab));
   };
   // `apply` has no options that override settings, so `set` and `setFile` are empty.
-  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, pinVersion);
+  const { input } = await readDeployInput(
+    cli,
+    path,
+    { ...options, set: [], setFile: [], acceptsMarkers: true },
+    pinVersion,
+  );
   return { input, otherVersion };
 }
 

@@ -18,6 +18,8 @@ import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 import { listTargetNodes } from '../../../shared/verdict/targets.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import { listForecastSentences, type ResizeForecast } from '../../../shared/model/resize-forecast.ts';
+import { readSecretOptions, type SecretOptions } from './secret-options.ts';
+import { restoreLostSecrets } from '../../core/runs/recovery/lost-secrets.ts';
 
 /** The result that is printed for a node after each node action. */
 const resultTexts: Readonly<Record<NodeAction, string>> = {
@@ -185,10 +187,11 @@ function printWaitingNode(cli: CliContext, lab: string, node: string): void {
 export async function runFinishCommand(
   cli: CliContext,
   lab: string,
-  options: ApprovalOptions & { readonly from?: string; readonly form?: true } = {},
+  options: ApprovalOptions & SecretOptions & { readonly from?: string; readonly form?: true } = {},
 ): Promise<void> {
   await requireEngine(cli);
   const fromField = options.from === undefined ? {} : { from: parseFromOption(options.from) };
+  await restoreLostSecrets(cli.engine, lab, await readSecretOptions(options));
   const { runId } = await withApproval(cli, options, () =>
     cli.client.call('lab.finish', { lab, form: options.form, ...fromField }),
   );

@@ -16,9 +16,11 @@ import { isRecipePath } from '../../core/requests/request.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import { omitKeys } from '../../../shared/omit-keys.ts';
 import { withAbsolutePaths } from '../../core/requests/lab-paths.ts';
+import { askForSecrets, readSecretOptions, type SecretOptions } from './secret-options.ts';
+import type { SecretValues } from '../../../shared/model/secret-markers.ts';
 
 /** The options of `quorate deploy` that describe the lab. */
-export interface DeployInputOptions {
+export interface DeployInputOptions extends SecretOptions {
   readonly name?: string;
   readonly nodes?: string;
   readonly zones?: string;
@@ -34,6 +36,8 @@ export interface DeployInputOptions {
   readonly data?: readonly string[];
   readonly config?: readonly string[];
   readonly layer?: string;
+  /** Set if markers may stay without a value, because the lab exists. Otherwise the user is asked for them. */
+  readonly acceptsMarkers?: true;
 }
 
 /** The deploy request that the arguments of `quorate deploy` describe. */
@@ -72,8 +76,9 @@ export async function readDeployInput(
 
   // 1. Apply the options to the lab file's request, or else to a request that only names the recipe.
   const settingsFromFiles = await readSettingFiles(cli, options.setFile);
+  const givenSecrets = await readSecretOptions(options);
   const mergedInput = await pinRecipeVersion(
-    withOptions(labFile?.input ?? { recipe: target }, options, settingsFromFiles),
+    withSecrets(withOptions(labFile?.input ?? { recipe: target }, options, settingsFromFiles), givenSecrets),
   );
 
   // 2. Validate a lab file here, to report all its errors with their lines. An error in a field that an option has set
@@ -96,7 +101,10 @@ export async function readDeployInput(
   const usesRecipeFolder =
     targetKind === 'recipe-folder' || (targetKind === 'lab-file' && isRecipePath(mergedInput.recipe));
   const review = usesRecipeFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
-  const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
+  const input = withSecrets(
+    review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash },
+    options.acceptsMarkers ? givenSecrets : await askForSecrets(cli, mergedInput, givenSecrets),
+  );
 
   const addErrorLocation = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
@@ -110,6 +118,9 @@ export async function readDeployInput(
   );
   return { input, review, typedNeeds, addErrorLocation };
 }
+
+const withSecrets = (input: RequestInput, secrets: SecretValues): RequestInput =>
+  Object.keys(secrets).length === 0 ? input : { ...input, secrets };
 
 /**
  * Decides what the argument of `quorate deploy` stands for.

@@ -8,9 +8,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const program = `
 import { askYesOrNo, printNote } from '../cli.ts';
+import { askWithoutEcho } from './terminal.ts';
 const cli = { stdin: process.stdin, stderr: process.stderr, signal: new AbortController().signal };
 printNote(cli, 'It has 3 nodes.\\u001b[2J');
-askYesOrNo(cli, 'Destroy a?').then((isYes) => process.exit(isYes ? 10 : 11));
+(process.argv[2] === 'secret' ? askWithoutEcho(cli, 'Secret a: ').then((text) => text === 'pa$s w') : askYesOrNo(cli, 'Destroy a?')).then((isYes) => process.exit(isYes ? 10 : 11));
 `;
 const [yes, no] = [10, 11];
 
@@ -31,11 +32,16 @@ describe.skipIf(process.platform !== 'linux')('a question', () => {
     let screen = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       screen += text;
-      if (text.includes('[y/N]')) child.stdin.write(answer);
+      if (/\[y\/N]|Secret a: /.test(text)) child.stdin.write(answer);
     });
     const [exitCode] = (await once(child, 'close')) as [number];
     return { exitCode, screen };
   }
+
+  it.each(['ASK secret', 'ASK secret >log 2>&1'])('for a secret has no echo in `%s`', async (line) => {
+    const { exitCode, screen } = await runInTerminal(line, 'pa$s w\r');
+    expect([exitCode, screen.includes('pa$s')]).toEqual([yes, false]);
+  });
 
   it.each(['ASK 2>&1 | tee log', 'ASK >log 2>&1', 'ASK 2>/dev/null', 'ASK </dev/tty 2>log', 'setsid -w ASK 2>log'])(
     'is asked in the terminal of `%s`, with what it is about',

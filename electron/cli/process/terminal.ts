@@ -33,11 +33,7 @@ export const forgetNotes = ({ stderr }: Pick<UserStreams, 'stderr'>): void => vo
 export async function askInTerminal(streams: UserStreams, question: string): Promise<string> {
   const { stdin, stderr, signal } = streams;
   if (!stdin.isTTY) return askInWindowsConsole(question);
-  const output = stderr.isTTY ? stderr : openTerminal();
-  if (output === null)
-    throw new LabError('input/invalid', 'Quorate cannot ask in this terminal, so nothing was changed.', {
-      fix: 'Do not redirect stderr, or add `--yes` to continue without confirmation.',
-    });
+  const output = openOutput(stderr, 'add `--yes` to continue without confirmation');
   const prompt = escapeControlCharacters((unseenNotes.get(stderr) ?? '') + question);
   forgetNotes(streams);
   const { createInterface } = await import('node:readline/promises');
@@ -50,4 +46,34 @@ export async function askInTerminal(streams: UserStreams, question: string): Pro
     readline.close();
     if (output !== stderr) output.destroy();
   }
+}
+
+/**
+ * Asks for a secret in the terminal that stdin must be, and does not show what is typed.
+ * @throws LabError 'cancelled' after Ctrl-C or Ctrl-D; 'input/invalid' if the terminal cannot be written to
+ */
+export async function askWithoutEcho({ stdin, stderr, signal }: UserStreams, question: string): Promise<string> {
+  const { createInterface } = await import('node:readline/promises');
+  const output = openOutput(stderr, 'add `--secret NAME=VALUE`');
+  // With `terminal`, readline turns the terminal's echo off, and without `output` it has none of its own.
+  const readline = createInterface({ input: stdin, terminal: true, historySize: 0, signal });
+  try {
+    output.write(question);
+    return await new Promise<string>((resolve, reject) => {
+      readline.once('line', resolve).once('close', () => reject(new LabError('cancelled', 'Nothing was changed.')));
+    });
+  } finally {
+    readline.close();
+    output.write('\n');
+    if (output !== stderr) output.destroy();
+  }
+}
+
+/** Returns stderr if that is a terminal, or else opens the terminal of stdin. @throws LabError 'input/invalid' */
+function openOutput(stderr: NodeJS.WriteStream, alternative: string): NodeJS.WriteStream {
+  const output = stderr.isTTY ? stderr : openTerminal();
+  if (output !== null) return output;
+  throw new LabError('input/invalid', 'Quorate cannot ask in this terminal, so nothing was changed.', {
+    fix: `Do not redirect stderr, or ${alternative}.`,
+  });
 }

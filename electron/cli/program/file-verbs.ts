@@ -3,6 +3,7 @@ import type { ApplyOptions } from '../labs/apply.ts';
 import type { FilesOptions } from '../labs/files.ts';
 import { addRecipeVerbs } from './recipe-verbs.ts';
 import {
+  addSecretOptions,
   allowOption,
   jsonOption,
   wantsJson,
@@ -37,8 +38,7 @@ export function addFileVerbs(program: Command, runner: CommandRunner): void {
     .action((lab: string, options: WithJsonOption<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.exportLab(cli, lab)),
     );
-  program
-    .command('apply')
+  addSecretOptions(program.command('apply'))
     .description('show how a lab file differs from its lab; add or remove nodes, and run new actions')
     .argument('<file>')
     .option('--name <name>', 'the lab to change; overrides the name in the file')

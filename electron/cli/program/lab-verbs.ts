@@ -7,6 +7,7 @@ import {
   allowOption,
   addApprovalOptions,
   addCustomisationOptions,
+  addSecretOptions,
   jsonOption,
   keepOption,
   repeatableOption,
@@ -15,6 +16,7 @@ import {
   type WithJsonOption,
   type CommandRunner,
 } from './verb-parts.ts';
+import type { SecretOptions } from '../labs/secret-options.ts';
 
 /** Declares the verbs that create, show and remove labs, with their help texts. */
 export function addLabVerbs(program: Command, runner: CommandRunner): void {
@@ -93,8 +95,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
     .action((labs: string[], options: WithJsonOption<DestroyOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDestroyCommand(cli, labs, options)),
     );
-  program
-    .command('finish')
+  addSecretOptions(program.command('finish'), 'a secret of the lab that none of its nodes has any more')
     .description(
       'complete an interrupted deploy or restore, with the actions in `then:` of its lab file, or restore a lab after an interrupted trial',
     )
@@ -104,7 +105,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
     .addOption(yesOption())
     .addOption(allowOption())
     .addOption(jsonOption())
-    .action((lab: string, options: WithJsonOption<{ from?: string; form?: true }>) =>
+    .action((lab: string, options: WithJsonOption<SecretOptions & { from?: string; form?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runFinishCommand(cli, lab, options)),
     );
   addSnapshotVerbs(program, runner);

@@ -50,13 +50,22 @@ export const repeatableOption = (flags: string, description: string) =>
 
 /** Adds the options with which a new lab gets the user's own packages, build, parameters and data. */
 export const addCustomisationOptions = (command: Command): Command =>
-  command
+  addSecretOptions(command)
     .addOption(
       repeatableOption('--package <name>', 'install this package of Debian, or this .deb file, in the node image'),
     )
     .option('--layer <folder>', 'build the Dockerfile in this folder on the node image')
     .addOption(repeatableOption('--config <key=value>', "a parameter of the product's own, for every member"))
     .addOption(repeatableOption('--data <path>', 'load this file or folder once the lab is healthy'));
+
+/** Adds the options that give the values of markers. */
+export const addSecretOptions = (
+  command: Command,
+  help = 'the value of the marker <secret:NAME>; else it is asked for',
+): Command =>
+  command
+    .addOption(repeatableOption('--secret <name=value>', help))
+    .addOption(repeatableOption('--secret-file <name=path>', 'like --secret, with the value in a file'));
 
 /** Creates the option `--allow`. */
 export const allowOption = () =>

@@ -13,9 +13,10 @@ import { getAuxiliaryRole, getLabelledZone, hasServerBase, labelKeys } from '../
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
 import { findMemberNodes, findNonMembers } from './member-nodes.ts';
-import { parseRequestLabel, withCurrentLayer } from './read-lab-request.ts';
+import { withCurrentLayer } from './read-lab-request.ts';
 import { toZoneField } from '../../../shared/model/zone-layout.ts';
 import { readLabelledLayer } from '../layers/lab-layer.ts';
+import { parseLabelledRequest } from '../../engines/request-label.ts';
 
 /** Everything that {@link buildLabView} combines into a view. */
 export interface LabViewInput {
@@ -219,7 +220,7 @@ function buildNetworkView(
  */
 export function readRequestOrGuess(lab: string, resources: FoundResources): LabRequest {
   for (const { labels } of [...resources.nodes, ...resources.networks]) {
-    const request = parseRequestLabel(labels);
+    const request = parseLabelledRequest({ labels })?.request;
     if (request?.name === lab) return withCurrentLayer(request, resources);
   }
   const recipe = [...resources.nodes, ...resources.networks][0]?.labels[labelKeys.recipe] ?? '';

@@ -5,24 +5,22 @@ import { labelKeys } from '../../engines/labels.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
 import { withLayer } from '../../../shared/model/layer.ts';
 import { readLabLayer } from '../layers/lab-layer.ts';
+import { parseLabelledRequest } from '../../engines/request-label.ts';
 
 /**
- * Reads the request that a lab was deployed with from its labels, but with its current layer.
+ * Reads the request that a lab was deployed with from its labels, but with its current layer. It has markers in
+ * place of secrets.
  * @throws LabError 'source/unreadable'
  */
 export function readLabRequest(lab: string, resources: FoundResources | null): LabRequest {
-  const requestJson = [...(resources?.nodes ?? []), ...(resources?.networks ?? [])]
-    .map(({ labels }) => labels[labelKeys.request])
-    .find(Boolean);
-  try {
-    // Without a label, parsing the empty text throws too.
-    return withCurrentLayer(JSON.parse(requestJson ?? '') as LabRequest, resources ?? { nodes: [], networks: [] });
-  } catch (cause) {
-    throw new LabError('source/unreadable', `The settings of ${lab} cannot be read from its labels.`, {
-      cause,
-      fix: `Destroy ${lab}. This still works.`,
-    });
-  }
+  const labelled = [...(resources?.nodes ?? []), ...(resources?.networks ?? [])].find(
+    ({ labels }) => labels[labelKeys.request],
+  );
+  const request = labelled && parseLabelledRequest(labelled)?.request;
+  if (resources !== null && request !== undefined) return withCurrentLayer(request, resources);
+  throw new LabError('source/unreadable', `The settings of ${lab} cannot be read from its labels.`, {
+    fix: `Destroy ${lab}. This still works.`,
+  });
 }
 
 /** Returns a request from a label with the lab's current layer, which an upgrade can have changed. */
@@ -34,7 +32,7 @@ export function withCurrentLayer(
   return layer.layerVersion === request.layerVersion ? request : withLayer(request, layer);
 }
 
-/** Parses the request in the labels of one container or network. Null if it cannot be read. */
+/** Parses the request in the labels of one container or network as it is stored, so not to be shown. Null if it cannot be read. */
 export function parseRequestLabel(labels: Readonly<Record<string, string>>): LabRequest | null {
   const value = tryParseJson(labels[labelKeys.request] ?? '');
   return typeof value === 'object' ? (value as LabRequest | null) : null;

@@ -2,7 +2,6 @@ import type { LabConfig } from '../../../shared/model/request.ts';
 import { containsPattern } from '../../../shared/text/matches.ts';
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { sanitiseScriptText } from '../../../shared/text/sanitise-script-text.ts';
-import { SecretMasker } from '../steps/secrets.ts';
 import type { FailureExplanation, NodeCommand, Step } from '../steps/step.ts';
 import type { LabContext } from './lab.ts';
 
@@ -15,6 +14,7 @@ export interface ReservedParameter {
 /**
  * How a recipe passes the key `config` of a lab on to its product. The product validates the values, so a command or
  * step must fail with its message. Values are the user's text: they may only become arguments, variables or input.
+ * A secret is a marker until its command starts, so a command that quotes values needs `escapeSecret`.
  */
 export interface RecipeConfig {
   /** What the parameters are, as the end of a sentence, e.g. `the parameters of postgresql.conf`. */
@@ -51,9 +51,8 @@ export function findReservedParameter(patterns: readonly ReservedPattern[], key:
  * @param subject what the command validates, as the start of a sentence
  */
 export const explainRefusedConfig =
-  (node: string, config: LabConfig, subject = 'Your `config`') =>
+  (node: string, subject = 'Your `config`') =>
   (output: string): FailureExplanation => {
-    // Secrets are masked first, because a line that is shortened may have only a part of one.
-    const cause = sanitiseScriptText(findCauseLine(new SecretMasker().addConfig(config).mask(output)));
+    const cause = sanitiseScriptText(findCauseLine(output));
     return { message: `${subject} was refused on ${node}${cause === '' ? ', without a reason.' : `: ${cause}`}` };
   };

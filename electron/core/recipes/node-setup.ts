@@ -9,6 +9,7 @@ import { getDeployedVersion } from './versions.ts';
 import type { LabLayer } from '../../../shared/model/layer.ts';
 import { getLayerImageName } from '../layers/layer-image.ts';
 import { formatLayerContents, formatLayerName } from '../../../shared/text/layer-text.ts';
+import { separateSecretVariables } from './secret-variables.ts';
 
 type SetupRecipe = Pick<Recipe, 'image' | 'versions' | 'disk' | 'config'>;
 
@@ -34,7 +35,10 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
   return steps.flatMap((step, index): readonly Step[] => {
     const setupBefore = setupSteps[index - 1] ?? null;
     const setupAfter = setupSteps[index] ?? null;
-    if (setupAfter !== null) return [step, setupAfter];
+    if (step.kind === 'nodes') {
+      const nodes = step.nodes.map((spec) => separateSecretVariables(spec, step, lab.resources).spec);
+      return setupAfter === null ? [{ ...step, nodes }] : [{ ...step, nodes }, setupAfter];
+    }
     if (step.kind === 'commands' && setupBefore !== null) return [withoutEarlyStart(step)];
     if (step.kind === 'image' && step.image === recipe.image)
       return [{ ...step, image: getNodeImageName(recipe, lab.request), ...describeLayer(lab.request) }];
@@ -61,7 +65,8 @@ function withoutEarlyStart(step: StepOf<'commands'>): Step {
 
 /**
  * Builds the step that prepares the nodes that `step` starts, or returns null if there is nothing to do. Auxiliary
- * nodes are skipped. The step has three jobs:
+ * nodes are skipped. The step has four jobs:
+ * - Members get those of their variables that have secrets.
  * - New nodes get the current version if the lab was deployed on the previous one and its upgrade has begun. Their
  *   image still has the previous version, while other members already run the current one.
  * - If disk faults are enabled, all members get the wrapper that injects them.
@@ -85,13 +90,18 @@ function buildSetupStep(
     request.config !== undefined ? (config?.buildNodeCommands?.(node, request.config) ?? []) : [];
   const chains = step.nodes
     .filter(({ labels }) => getAuxiliaryRole(labels) === null)
-    .map(({ node }) => [
+    .map((spec) => ({ node: spec.node, ...separateSecretVariables(spec, step, resources) }))
+    .map(({ node, commands }) => [
+      ...commands,
       ...listInstallCommands(node),
       ...(disk !== undefined && areDiskFaultsEnabled(request) ? buildDiskFaultInstallCommands(disk, node) : []),
       ...listConfigCommands(node),
     ]);
   if (chains.flat().length === 0) return null;
-  const otherTitle = request.config === undefined ? 'Prepare the faults of disks' : 'Set your parameters';
+  const otherTitle =
+    request.config === undefined && areDiskFaultsEnabled(request)
+      ? 'Prepare the faults of disks'
+      : 'Set your parameters';
   const title = isUpgrading ? `Install ${versions.current}, as the others have it` : otherTitle;
   return commandsStep(`setup:${step.id}`, title, chains, { timeout: 180_000 });
 }

@@ -6,7 +6,9 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { LabRequest, NextAction, Setting } from '../../../shared/model/request.ts';
 import { diffZoneSizes, listMembersBeforeFollowUps } from './zone-changes.ts';
 import { formatZones, noZone } from '../../../shared/model/zone-layout.ts';
-import { isSecretParameter, secretMask } from '../../lib/secrets/secret-parameters.ts';
+import { maskConfig } from '../../lib/secrets/secret-parameters.ts';
+import { listSecretNames, secretMarkerPattern } from '../../../shared/model/secret-markers.ts';
+import { maskSettings } from '../../lib/secrets/separate-secrets.ts';
 
 /** The current state of a lab, in the terms of a lab file. */
 export interface CurrentLab {
@@ -126,9 +128,27 @@ function listChangedValues(
     ),
   });
   const labValues = getImmutableValues(deployed);
+  const show = (key: string, value: Setting | undefined) =>
+    value === undefined ? null : (maskSettings({ [key]: value })[key] ?? null);
   return Object.entries(getImmutableValues(desired)).flatMap(([key, fileValue]) =>
-    labValues[key] === fileValue ? [] : [{ key, lab: labValues[key] ?? null, file: fileValue }],
+    isSameValue(labValues[key], fileValue) ? [] : [{ key, lab: show(key, labValues[key]), file: show(key, fileValue) }],
   );
+}
+
+/** Whether a value of the lab is that of the file, in which a marker stands for whichever secret the lab has there. */
+function isSameValue(labValue: Setting | undefined, fileValue: Setting | undefined): boolean {
+  if (typeof labValue !== 'string' || typeof fileValue !== 'string' || listSecretNames(fileValue).length === 0)
+    return labValue === fileValue;
+  const [first = '', ...rest] = fileValue.split(secretMarkerPattern).filter((_, index) => index % 2 === 0);
+  const last = rest.pop() ?? '';
+  // A secret has at least one character.
+  let end = first.length;
+  for (const text of rest) {
+    const start = labValue.indexOf(text, end + 1);
+    if (start < 0) return false;
+    end = start + text.length;
+  }
+  return labValue.startsWith(first) && labValue.endsWith(last) && end < labValue.length - last.length;
 }
 
 /** Compares the packages and the layer by their content, because their paths differ in another checkout. */
@@ -148,9 +168,9 @@ function listChangedConfig(
 ): readonly ImmutableDifference[] {
   const [labValues, fileValues] = [new Map(Object.entries(deployed ?? {})), new Map(Object.entries(desired ?? {}))];
   const show = (key: string, value: string | undefined) =>
-    value === undefined ? null : isSecretParameter(key, value) ? secretMask : value;
+    value === undefined ? null : (maskConfig({ [key]: value })[key] ?? null);
   return [...new Set([...labValues.keys(), ...fileValues.keys()])]
-    .filter((key) => labValues.get(key) !== fileValues.get(key))
+    .filter((key) => !isSameValue(labValues.get(key), fileValues.get(key)))
     .map((key) => ({ key: `config.${key}`, lab: show(key, labValues.get(key)), file: show(key, fileValues.get(key)) }));
 }
 
@@ -174,12 +194,10 @@ function listChangedFollowUps(
 const isSameAction = (pastAction: NextAction, fileAction: NextAction): boolean =>
   pastAction.do === fileAction.do &&
   pastAction.on === fileAction.on &&
-  includesSettings(fileAction.with, pastAction.with);
+  Object.entries(pastAction.with).every(([key, value]) => isSameValue(value, fileAction.with[key]));
 
-/** Whether `settings` has every entry of `subset`, so that merging `subset` into it changes nothing. */
-const includesSettings = (settings: NextAction['with'], subset: NextAction['with']): boolean =>
-  isDeepStrictEqual({ ...settings, ...subset }, settings);
-
-/** Formats an action on one line, e.g. `max-voters value=5` or `evacuate node-2`. */
+/** Formats an action on one line, e.g. `max-voters value=5` or `evacuate node-2`. Secrets are masked. */
 export const formatActionLine = (action: NextAction): string =>
-  [action.do, action.on ?? [], Object.entries(action.with).map(([key, value]) => `${key}=${value}`)].flat().join(' ');
+  [action.do, action.on ?? [], Object.entries(maskSettings(action.with)).map(([key, value]) => `${key}=${value}`)]
+    .flat()
+    .join(' ');

@@ -15,12 +15,15 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import { validateSettings, truncateUserInput } from './read-settings.ts';
 import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
 import { requireZoneName } from './read-zones.ts';
+import type { SecretValues } from '../../../shared/model/secret-markers.ts';
 
 /** An action as the user requested it. Missing settings get their defaults. */
 export interface ActionInput {
   readonly action: string;
   readonly node?: string | undefined;
   readonly settings?: Readonly<Record<string, Setting>> | undefined;
+  /** The values of the markers in `settings`. */
+  readonly secrets?: SecretValues | undefined;
 }
 
 /** A validated action with all its settings. `node` is null for actions on the whole lab. */

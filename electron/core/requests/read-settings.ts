@@ -4,6 +4,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
 import { normaliseLineEnds } from '../../lib/files/decode-text.ts';
 import { ErrorCollector } from '../../lib/error-collector.ts';
+import { secretMarkerPattern } from '../../../shared/model/secret-markers.ts';
 
 /**
  * Validates the settings of a recipe or action against its parameters, and fills in the defaults.
@@ -105,7 +106,8 @@ function validateText(input: string, parameter: Extract<Parameter, { type: 'text
   const createInvalidError = (why: string) =>
     new LabError('input/invalid', `\`${formatField(field)}\` ${why}.`, { field });
   if (parameter.required === true && text.trim() === '') throw createInvalidError('must not be empty');
-  if (text.length > parameter.max)
+  // The text is validated again with the values of its markers.
+  if (text.replaceAll(secretMarkerPattern, '').length > parameter.max)
     throw createInvalidError(`has ${text.length} characters, but at most ${parameter.max} are allowed`);
   // A text with several lines may contain tabs and line feeds.
   const forbiddenCharacters = isMultiline ? /[\u0000-\u0008\u000b-\u001f\u007f]/ : /[\u0000-\u001f\u007f]/;

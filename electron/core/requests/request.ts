@@ -22,6 +22,8 @@ import { collectConfig } from './read-config.ts';
 import { collectData } from './read-data.ts';
 import { readLayer } from '../layers/read-layer.ts';
 import { pickLayer } from '../../../shared/model/layer.ts';
+import { fillUserTexts } from '../../../shared/model/secret-markers.ts';
+import { checkGivenSecrets, restoreMarkers } from './request-secrets.ts';
 
 /** What is needed to validate a deploy request. */
 export interface RequestContext {
@@ -37,13 +39,27 @@ export interface RequestContext {
  * 2. Each value by itself.
  * 3. The recipe's own rules about the combination of values.
  * 4. The follow-up actions (`then`).
+ *
+ * Markers stay in the result, and those without a value in `secrets` are accepted.
  * @throws LabError 'input/invalid' | 'input/unknown' | 'input/taken' with `field`, the reason, and a fix if there is
  *   one. If several values are invalid, the further errors are in `others`
  */
 export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
   const parsed = v.safeParse(requestInput, input);
   if (!parsed.success) throw parsed.issues.map(toTypeError).reduce(joinErrors);
-  const { recipe: recipeName, recipeVersion, name, memoryMiB, settings, on, vm, then } = parsed.output;
+  const { secrets } = parsed.output;
+  checkGivenSecrets(parsed.output, secrets);
+  const {
+    recipe: recipeName,
+    recipeVersion,
+    name,
+    memoryMiB,
+    settings,
+    config,
+    on,
+    vm,
+    then,
+  } = fillUserTexts(parsed.output, secrets ?? {});
   const recipe = getRequestedRecipe({ recipe: recipeName, recipeVersion }, context);
   const { info } = recipe;
   const { kind } = info;
@@ -64,7 +80,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
     ),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
     ...errors.attempt(() => readLayer(pickLayer(parsed.output)), {}),
-    ...collectConfig(parsed.output.config, recipe, errors),
+    ...collectConfig(config, recipe, errors),
     ...errors.attempt(() => readEngineTarget(on, vm), {}),
   };
   const data = collectData({ data: parsed.output.data ?? [], settings: request.settings }, recipe, errors);
@@ -81,7 +97,8 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const recipeWithoutChecks = { info };
   const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : recipeWithoutChecks, request, errors);
   errors.throwIfAny();
-  return { ...request, ...data, ...(followUps.length > 0 && { then: followUps }) };
+  const validRequest = { ...request, ...data, ...(followUps.length > 0 && { then: followUps }) };
+  return secrets === undefined ? validRequest : { ...restoreMarkers(validRequest, parsed.output), secrets };
 }
 
 /** Reads the number of nodes and their zones, which imply that number. Errors are added to `errors`. */

@@ -40,6 +40,10 @@ import { getRecoveryAdvice, findResumedRecovery, withRecoveryRecord } from './re
 import { withBaselineRenewal } from './renew-baseline.ts';
 import { endReplacements } from './snapshots/replaced-disks.ts';
 import { mapCurrentZones, withNodeZones } from './node-zones.ts';
+import { listMissingSecrets } from '../../../shared/model/secret-markers.ts';
+import { concealRequest, requireAllSecrets } from '../requests/request-secrets.ts';
+import { createLostSecretsError, readLabSecrets } from '../steps/lab-secrets.ts';
+import { fillActionSecrets, planWithMaskedSecrets } from './action-secrets.ts';
 
 /**
  * Creates the plan for each kind of run, from the lab's current objects in the engine and, where needed, a fresh view
@@ -61,9 +65,11 @@ export class RunPlanner {
    * - Nothing of the lab exists yet: the new plan uses other subnets.
    * - Part of the lab exists: the new plan completes the lab.
    */
-  async deploy(request: LabRequest): Promise<RunPlan> {
-    const lab = request.name;
-    const recipe = getLabRecipe(this.deps.recipes, request);
+  async deploy({ secrets: givenSecrets = {}, ...givenRequest }: LabRequest): Promise<RunPlan> {
+    const lab = givenRequest.name;
+    const recipe = getLabRecipe(this.deps.recipes, givenRequest);
+    requireAllSecrets(givenRequest, givenSecrets);
+    const { request, secrets: labSecrets } = concealRequest(givenRequest, givenSecrets, recipe.info);
     const subnetsToAvoid: string[] = [];
     const networkRoles = listNetworkRoles(recipe, request);
     // `planFinishSteps` adds the existing volumes that it reuses to this set, so that a later retry does not empty
@@ -74,7 +80,11 @@ export class RunPlanner {
         this.subnets.chooseAndReserve(lab, networkRoles, subnetsToAvoid),
         resolveImageTags(this.deps.images, recipe, request),
       ]);
-      return withPreflightStep(this.deps, recipe.planDeploy({ ...emptyLab, request, subnets, ...imageTags }));
+      const steps = recipe.planDeploy({ ...emptyLab, request, subnets, ...imageTags });
+      return withPreflightStep(
+        this.deps,
+        steps.map((step) => ({ ...step, labSecrets })),
+      );
     };
     // If no subnet conflict is given, the user has asked for a retry.
     const replan = async (subnetConflict: LabError | null) => {
@@ -170,7 +180,11 @@ export class RunPlanner {
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#planRemovalSteps(lab, { node: action.on, force: action.with['force'] === true });
     const [target] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
-    return (await this.planActionSteps(lab, { action: action.do, node: target?.node, settings: action.with })).steps;
+    const secrets = await readLabSecrets(this.deps.engine, await this.deps.labs.requireResources(lab));
+    const lostNames = listMissingSecrets({ settings: action.with }, secrets);
+    if (lostNames.length > 0) throw createLostSecretsError(lab, lostNames, /* hasNodes */ true);
+    const input = { action: action.do, node: target?.node, settings: action.with, secrets };
+    return (await this.planActionSteps(lab, input)).steps;
   }
 
   async #planJoinSteps(lab: string, joinRequest: JoinRequest, followsRemoval = false): Promise<readonly Step[]> {
@@ -325,7 +339,8 @@ export class RunPlanner {
         ? undefined
         : findRejoinRemedy(labState.view, node, [action.info])?.backAs;
     const request = { ...labState, ...overrides, node, settings };
-    const steps = withNodeZones(planAction(action, request), mapCurrentZones(labState));
+    const plannedSteps = planWithMaskedSecrets(input, action.info, () => planAction(action, request));
+    const steps = withNodeZones(plannedSteps, mapCurrentZones(labState));
     return {
       title: rejoinRole === undefined || node === null ? title : formatBringBackTitle(node, rejoinRole),
       steps: withBaselineRenewal(this.deps, action, request, steps),
@@ -358,7 +373,11 @@ export class RunPlanner {
   ): Promise<ReturnType<typeof resolveRecipeAction> & { readonly title: string }> {
     const resources = await this.deps.labs.requireResources(lab);
     const request = readLabRequest(lab, resources);
-    const resolved = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, resources), resources, input);
+    const resolved = resolveRecipeAction(
+      getLabRecipe(this.deps.recipes, request, resources),
+      resources,
+      fillActionSecrets(input),
+    );
     const { action, node, settings } = resolved;
     action.check?.({ request, settings });
     return { ...resolved, title: formatActionTitleWithNode(action.info, node) };

@@ -3,6 +3,7 @@ import { sigkillExitCode, type ExecResult } from '../../engines/node-access.ts';
 import { createOutOfMemoryError } from '../../engines/nodes/out-of-memory.ts';
 import type { CommandRecord } from './execution-record.ts';
 import type { NodeCommand, StepOf } from './step.ts';
+import { SecretMasker } from './secrets.ts';
 
 /**
  * Whether an exit code means that the program itself reported a failure. That is not so if it never ran (126 and 127)
@@ -36,8 +37,11 @@ export function buildCommandError(
   plannedCommand: NodeCommand,
   record: CommandRecord,
   result: Pick<ExecResult, 'exitCode' | 'timedOut' | 'outOfMemory'>,
+  secrets = new SecretMasker(),
 ): LabError {
-  const { output: detail, on: node } = record;
+  const { on: node } = record;
+  // Secrets are masked first, because an explanation that shortens a line may keep only a part of one.
+  const detail = secrets.mask(record.output);
   const explanation =
     step.explainFailure?.(detail, plannedCommand, result.timedOut) ??
     (result.timedOut ? null : plannedCommand.explainFailure?.(detail));

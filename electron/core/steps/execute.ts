@@ -5,11 +5,13 @@ import { deferred } from '../../lib/deferred.ts';
 import { markStarted, markEnded, type ExecutionRecord, type StepRecord } from './execution-record.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import { type ExecutionContext, type ExecutionDeps } from './execution.ts';
-import { readLabelledRequest } from './labelled-request.ts';
+import { createLostSecretsError, listUsedSecrets, readLabSecrets } from './lab-secrets.ts';
+import { readLabelledRequest, readLabelledSecrets } from './labelled-request.ts';
 import { watchForMisfit } from './misfit-watch.ts';
 import { runStep } from './run-step.ts';
 import type { Step } from './step.ts';
 import { doesCommandSucceed, undoStep } from './undo-step.ts';
+import { listMissingSecrets } from '../../../shared/model/secret-markers.ts';
 
 /**
  * Executes all steps of a run's record that are not done yet, in order. If a step fails, the record stores its error
@@ -30,10 +32,10 @@ export async function executeSteps(
     readonly firstStepIndex?: number;
   },
 ): Promise<void> {
-  const execution = await openExecution(record, deps, options);
   const pending = record.steps
     .slice(options.firstStepIndex)
     .filter(({ state }) => state !== 'done' && state !== 'skipped');
+  const execution = await openExecution(record, deps, { ...options, steps: pending.map(({ step }) => step) });
   const misfitWatch = watchForMisfit(execution);
   try {
     await runPendingSteps(
@@ -215,12 +217,17 @@ const undoesImmediatelyOnFailure = (step: Step) =>
 
 /**
  * Builds the context that all steps share, from the lab's current nodes and networks.
- * @throws LabError 'engine/unreachable'
+ * @throws LabError 'engine/unreachable'; 'source/unreadable' if a secret that `steps` need is lost
  */
 async function openExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,
-  options: { readonly signal: AbortSignal; readonly onChange: () => void; readonly knownResources?: FoundResources },
+  options: {
+    readonly signal: AbortSignal;
+    readonly onChange: () => void;
+    readonly knownResources?: FoundResources;
+    readonly steps?: readonly Step[];
+  },
 ): Promise<ExecutionContext> {
   const resources = options.knownResources ?? (await deps.engine.list(record.lab));
   if (resources.listingErrors.length > 0) {
@@ -228,7 +235,7 @@ async function openExecution(
       detail: resources.listingErrors.join('\n'),
     });
   }
-  record.secrets.addConfig(readLabelledRequest([...resources.nodes, ...resources.networks]).config ?? {});
+  await loadLabSecrets(record, deps, resources, options.steps ?? []);
   // The calls for all nodes listen to this signal, and Node.js warns about more than ten listeners.
   setMaxListeners(Infinity, options.signal);
   return {
@@ -242,6 +249,23 @@ async function openExecution(
     runningNodes: new Set(resources.nodes.filter((node) => node.state === 'running').map((node) => node.node)),
     pendingNodeStarts: new Map(),
   };
+}
+
+/** Reads the lab's secrets before any step can remove a node that has them, and refuses steps that need a lost one. */
+async function loadLabSecrets(
+  record: ExecutionRecord,
+  { engine }: ExecutionDeps,
+  resources: FoundResources,
+  steps: readonly Step[],
+): Promise<void> {
+  const objects = [...resources.nodes, ...resources.networks];
+  const listMissing = () => listMissingSecrets(readLabelledRequest(objects), record.labSecrets);
+  record.addLabSecrets(readLabelledSecrets(objects));
+  const mayUseSecrets = steps.some(({ kind }) => kind === 'commands' || kind === 'procedure' || kind === 'nodes');
+  if (!mayUseSecrets || listMissing().length === 0) return;
+  record.addLabSecrets(await readLabSecrets(engine, resources));
+  const lostNames = listUsedSecrets(steps).filter((name) => listMissing().includes(name));
+  if (lostNames.length > 0) throw createLostSecretsError(record.lab, lostNames, resources.nodes.length > 0);
 }
 
 /** Once the run is cancelled, every error is reported as 'cancelled', unless a misfit has ended it. */

@@ -3,11 +3,12 @@ import type { PowerChange } from '../../../shared/model/history.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { CommandView, StepState, StepView } from '../../../shared/model/run.ts';
 import type { EngineCommandLines } from '../../engines/traits.ts';
-import { readPlannedRequest } from './labelled-request.ts';
+import { listPlannedObjects, readLabelledSecrets } from './labelled-request.ts';
 import { abridgeStep, listLedgerCommands, type LedgerCommand } from './ledger.ts';
 import { SecretMasker } from './secrets.ts';
 import type { Step, NodeCommand } from './step.ts';
 import { formatMainCommand } from './command-line.ts';
+import type { SecretValues } from '../../../shared/model/secret-markers.ts';
 
 /** How much of a command's output is retained, counted from its end. */
 const maxOutputChars = 16 * 1024;
@@ -59,6 +60,7 @@ export class ExecutionRecord {
   readonly secrets = new SecretMasker();
   /** The outputs that commands have stored for later commands, by the name under which they were stored. */
   readonly capturedOutputs = new Map<string, string>();
+  #labSecrets: SecretValues = {};
   #steps: StepRecord[];
 
   constructor(
@@ -71,6 +73,17 @@ export class ExecutionRecord {
 
   get steps(): readonly StepRecord[] {
     return this.#steps;
+  }
+
+  /** The values of the markers in the lab's labels and commands, as far as they are known. */
+  get labSecrets(): SecretValues {
+    return this.#labSecrets;
+  }
+
+  /** Registers secrets that were read from the lab. Those that a plan has brought take precedence. */
+  addLabSecrets(secrets: SecretValues): void {
+    this.#labSecrets = { ...secrets, ...this.#labSecrets };
+    this.secrets.addUserSecrets(Object.values(secrets));
   }
 
   /**
@@ -108,7 +121,7 @@ export class ExecutionRecord {
   buildStepViews(): readonly StepView[] {
     return this.#steps.map((record) => ({
       id: record.step.id,
-      title: record.step.title,
+      title: this.secrets.mask(record.step.title),
       on: getCommonTarget(record.commands),
       state: record.state,
       startedAt: record.startedAt,
@@ -121,18 +134,18 @@ export class ExecutionRecord {
   }
 
   maskError(error: WireError): WireError {
-    const { detail, message, fix, ...otherFields } = error;
-    return {
-      ...otherFields,
-      message: this.secrets.mask(message),
-      ...(detail === undefined ? {} : { detail: this.secrets.mask(detail) }),
-      ...(fix === undefined ? {} : { fix: this.secrets.mask(fix) }),
-    };
+    return this.secrets.maskError(error);
   }
 
   /** Creates the record of a step that has not started, with a record for each command that it will run. */
   #createStepRecord(step: Step): StepRecord {
-    this.secrets.addConfig(readPlannedRequest([step]).config ?? {});
+    this.#labSecrets = { ...this.#labSecrets, ...step.labSecrets };
+    const labelledSecrets = readLabelledSecrets(listPlannedObjects([step]));
+    this.secrets.addUserSecrets([
+      ...Object.values(labelledSecrets),
+      ...Object.values(step.labSecrets ?? {}),
+      ...(step.actionSecrets ?? []),
+    ]);
     for (const { capture, value } of step.knownValues ?? []) {
       this.capturedOutputs.set(capture.name, value);
       if (capture.secret) this.secrets.add(value, capture.hasUnknownFormat);

@@ -1,22 +1,22 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { labelKeys } from '../../engines/labels.ts';
-import { tryParseJson } from '../../lib/state/state-file.ts';
+import type { SecretValues } from '../../../shared/model/secret-markers.ts';
+import { parseLabelledRequest, type Labelled } from '../../engines/request-label.ts';
 import type { Step } from './step.ts';
 
-interface Labelled {
-  readonly labels: Readonly<Record<string, string>>;
-}
-
 /** Reads a lab's request from the labels of its nodes or networks. Empty if none has a readable one. */
-export function readLabelledRequest(objects: readonly Labelled[]): Partial<LabRequest> {
-  const label = objects.map(({ labels }) => labels[labelKeys.request]).find(Boolean);
-  return (tryParseJson(label ?? '') as Partial<LabRequest> | null | undefined) ?? {};
-}
+export const readLabelledRequest = (objects: readonly Labelled[]): Partial<LabRequest> =>
+  objects.map(parseLabelledRequest).find(Boolean)?.request ?? {};
 
-/** Reads a lab's request from the nodes and networks that a plan creates. Their commands show it in a label. */
-export const readPlannedRequest = (steps: readonly Step[]): Partial<LabRequest> =>
-  readLabelledRequest(
-    steps.flatMap((step): readonly Labelled[] =>
-      step.kind === 'nodes' ? step.nodes : step.kind === 'networks' ? step.networks : [],
-    ),
+/** Reads the secrets that releases up to 0.6.0 have stored in the labels of these nodes or networks. */
+export const readLabelledSecrets = (objects: readonly Labelled[]): SecretValues =>
+  Object.fromEntries(objects.flatMap((one) => Object.entries(parseLabelledRequest(one)?.secrets ?? {})));
+
+/** Lists the nodes and networks that a plan creates. Their commands show the lab's request in a label. */
+export const listPlannedObjects = (steps: readonly Step[]): readonly Labelled[] =>
+  steps.flatMap((step): readonly Labelled[] =>
+    step.kind === 'nodes' ? step.nodes : step.kind === 'networks' ? step.networks : [],
   );
+
+/** Reads a lab's request from the nodes and networks that a plan creates. */
+export const readPlannedRequest = (steps: readonly Step[]): Partial<LabRequest> =>
+  readLabelledRequest(listPlannedObjects(steps));

@@ -1,11 +1,14 @@
 import type { NodeSpec } from '../../engines/specs.ts';
-import { labelKeys } from '../../engines/labels.ts';
+import { getAuxiliaryRole, labelKeys } from '../../engines/labels.ts';
 import type { CommandRecord, StepRecord } from './execution-record.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, trackCommand } from './track.ts';
+import { writeLabSecrets } from './lab-secrets.ts';
+import { readLabelledRequest } from './labelled-request.ts';
+import { usesVirtualMachines } from '../../../shared/model/request.ts';
 
 /**
  * Runs a step of the kind `nodes`, in three phases:
@@ -77,16 +80,32 @@ async function createContainer(
   execution.engineIdsByNode.set(spec.node, await creating);
 }
 
+/** Gives a member the lab's secrets. One from a snapshot has its own. @throws LabError 'engine/*' */
+export async function storeLabSecrets(
+  { node, labels, snapshot }: NodeSpec,
+  execution: ExecutionContext,
+): Promise<void> {
+  const { labSecrets } = execution.record;
+  if (Object.keys(labSecrets).length === 0 || snapshot !== undefined || getAuxiliaryRole(labels) !== null) return;
+  await writeLabSecrets(execution.engine, getNodeId(execution, node), labSecrets);
+}
+
 /** Starts a node, unless it is running, or is restored from a snapshot in which it was not running. */
 async function startNode(
-  { node, labels }: NodeSpec,
+  spec: NodeSpec,
   command: CommandRecord | undefined,
   execution: ExecutionContext,
 ): Promise<void> {
+  const { node, labels } = spec;
+  // A container gets the secrets first, so that `quorate finish` finds them in any node that has run. A virtual machine
+  // must run to get files.
+  const isMachine = usesVirtualMachines(readLabelledRequest([spec]));
+  if (!isMachine) await storeLabSecrets(spec, execution);
   const staysStopped = labels[labelKeys.staysStopped] !== undefined;
   if (execution.runningNodes.has(node) || staysStopped) await skipCommand(command);
   else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
   if (staysStopped) return;
+  if (isMachine) await storeLabSecrets(spec, execution);
   execution.runningNodes.add(node);
   // The next step may have begun already. Release its commands that are waiting for this node.
   execution.pendingNodeStarts.get(node)?.resolve(true);

@@ -18,6 +18,7 @@ import { resolveCommandInput } from './command-input.ts';
 import { formatCommandLine } from './command-line.ts';
 import { resolveArguments, type NodeCommand, type RetryGuard, type StepOf } from './step.ts';
 import { runUndoCommands } from './undo-step.ts';
+import { fillCommand } from './lab-secrets.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
@@ -263,10 +264,10 @@ const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefi
  * - Several commands run through a script that prints markers around each, which `ChainOutputParser` reads.
  */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
-  const { capturedOutputs } = execution.record;
+  const { capturedOutputs, labSecrets } = execution.record;
   const argvs = group.map(({ nodeCommand, commandRecord }) => {
     commandRecord.line = formatCommandLine(nodeCommand, capturedOutputs);
-    return resolveArguments(nodeCommand.words, capturedOutputs);
+    return resolveArguments(fillCommand(nodeCommand, labSecrets).words, capturedOutputs);
   });
   const [firstArgv] = argvs;
   const isSingleCommand = group.length === 1 && firstArgv !== undefined;
@@ -301,7 +302,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
       {
         timeoutMs: step.timeout,
         signal: execution.signal,
-        ...resolveCommandInput(group[stdinIndex]?.nodeCommand ?? nodeCommand, capturedOutputs),
+        ...resolveCommandInput(fillCommand(group[stdinIndex]?.nodeCommand ?? nodeCommand, labSecrets), capturedOutputs),
         onOutput: (text) => {
           if (isSingleCommand) appendCommandOutput(commandRecord, text);
           else outputParser.feed(text);
@@ -318,7 +319,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     const isExpectedToFail = nodeCommand.expectsFailure === true;
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
     if (result.timedOut || !hasExpectedExitCode)
-      throw buildCommandError(step, runningEntry.nodeCommand, runningEntry.commandRecord, result);
+      throw buildCommandError(step, runningEntry.nodeCommand, runningEntry.commandRecord, result, secrets);
     if (capture !== undefined) capturedOutputs.set(capture.name, outputValue);
     // The exec succeeded, so all its commands did, even if a marker is missing.
     for (const entry of group) {

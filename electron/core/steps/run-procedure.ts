@@ -18,6 +18,7 @@ import {
   type NodeCommandResult,
   type StepOf,
 } from './step.ts';
+import { fillCommand } from './lab-secrets.ts';
 
 /**
  * Runs a step of the kind `procedure`: calls its function with an operator that runs commands in nodes, and adds each
@@ -29,7 +30,7 @@ export async function runProcedure(
   stepRecord: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
-  const { capturedOutputs } = execution.record;
+  const { capturedOutputs, labSecrets, secrets } = execution.record;
 
   // Runs one command and records it. The modes are the methods of the operator:
   // - `run` throws on a non-zero exit code.
@@ -41,7 +42,8 @@ export async function runProcedure(
     onOutput?: (text: string) => void,
   ): Promise<NodeCommandResult> {
     execution.signal.throwIfAborted();
-    const { node, words } = nodeCommand;
+    const filled = fillCommand(nodeCommand, labSecrets);
+    const { node, words } = filled;
     const printsSecret = false;
     const commandRecord = createCommandRecord(
       { on: node, line: formatCommandLine(nodeCommand, capturedOutputs) },
@@ -54,7 +56,7 @@ export async function runProcedure(
       const result = await execution.engine.exec(getNodeId(execution, node), resolveArguments(words, capturedOutputs), {
         timeoutMs: step.timeout,
         signal: execution.signal,
-        ...resolveCommandInput(nodeCommand, capturedOutputs),
+        ...resolveCommandInput(filled, capturedOutputs),
         ...(mode === 'read' ? { maxOutputCharacters: maxReadOutputChars } : {}),
         onOutput: (text) => {
           if (mode === 'read') return;
@@ -65,7 +67,7 @@ export async function runProcedure(
       });
       if (mode === 'read') appendCommandOutput(commandRecord, result.stderr);
       if (result.timedOut || (mode !== 'attempt' && result.exitCode !== 0))
-        throw buildCommandError(step, nodeCommand, commandRecord, result);
+        throw buildCommandError(step, nodeCommand, commandRecord, result, secrets);
       commandRecord.exitCode = result.exitCode;
       markEnded(commandRecord);
       return result;

@@ -1,5 +1,6 @@
-import type { LabConfig } from '../../../shared/model/request.ts';
-import { isSecretParameter, secretMask as dots } from '../../lib/secrets/secret-parameters.ts';
+import { secretMask as dots } from '../../lib/secrets/secret-parameters.ts';
+import { passwordPatterns } from '../../lib/secrets/mask-passwords.ts';
+import type { WireError } from '../../../shared/errors.ts';
 
 /** A shorter secret is only masked as a whole word. Otherwise it would garble every word that contains it. */
 const minDistinctLength = 8;
@@ -19,11 +20,23 @@ export class SecretMasker {
     this.#masks.set(value, mask).set(value.replaceAll("'", `'\\''`), mask);
   }
 
-  /** Registers the secrets among a lab's parameters, also in the form that they have in JSON. */
-  addConfig(config: LabConfig): this {
-    for (const [key, value] of Object.entries(config)) {
-      if (!isSecretParameter(key, value)) continue;
-      for (const form of [JSON.stringify(value).slice(1, -1), value]) this.add(form, /* hideFully */ true);
+  /**
+   * Registers the user's own secrets, also in the forms that they have in JSON and SQL. A program may print only the
+   * password of a URL, or one line of a key, so such parts count too.
+   */
+  addUserSecrets(values: readonly string[]): this {
+    for (const value of values) {
+      const passwords = passwordPatterns.flatMap((pattern) =>
+        [...value.replaceAll('$', '%').matchAll(pattern)].map(({ 0: match, 1: prefix = '', index }) =>
+          value.slice(index + prefix.length, index + match.length),
+        ),
+      );
+      const lines = value.split('\n').map((line) => line.trim());
+      for (const part of [value, ...lines, ...passwords]) {
+        const inJson = JSON.stringify(part).slice(1, -1);
+        for (const form of [JSON.stringify(inJson).slice(1, -1), inJson, part.replaceAll(/['\\]/g, '$&$&'), part])
+          this.add(form, /* hideFully */ true);
+      }
     }
     return this;
   }
@@ -41,6 +54,17 @@ export class SecretMasker {
           : mask,
       );
     return masked;
+  }
+
+  /** Returns an error with each secret masked in its texts. */
+  maskError(error: WireError): WireError {
+    const { detail, message, fix, ...otherFields } = error;
+    return {
+      ...otherFields,
+      message: this.mask(message),
+      ...(detail === undefined ? {} : { detail: this.mask(detail) }),
+      ...(fix === undefined ? {} : { fix: this.mask(fix) }),
+    };
   }
 }
 

@@ -3,6 +3,7 @@ import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeAddress } from '../../../shared/model/node.ts';
 import type { GuideStepOf } from './guide-step.ts';
+import type { SecretValues } from '../../../shared/model/secret-markers.ts';
 
 /**
  * One argument of a command: literal text, or a reference to the trimmed output of an earlier command, by the name of
@@ -34,6 +35,8 @@ export interface NodeCommand {
   readonly words: readonly CommandArgument[];
   /** The command's environment variables, in addition to those of the node. */
   readonly environment?: Readonly<Record<string, CommandArgument>>;
+  /** Converts the value of a secret to the syntax around its marker, if that quotes the user's text. */
+  readonly escapeSecret?: (value: string) => string;
   /** Stores the trimmed stdout under this name, for later commands. With `secret`, the value is masked everywhere. */
   readonly capture?: {
     readonly name: string;
@@ -179,6 +182,10 @@ interface StepBase {
    * anything if the reason persists.
    */
   readonly undoGuard?: (view: LabView) => string | null;
+  /** In a deploy: the values of the markers in the lab's labels and commands, which no node has yet. */
+  readonly labSecrets?: SecretValues;
+  /** The secrets in the settings of the action that the step belongs to. They are masked everywhere. */
+  readonly actionSecrets?: readonly string[];
   /** What commands have captured that the user has run in place of this plan's earlier steps. */
   readonly knownValues?: readonly { readonly capture: NonNullable<NodeCommand['capture']>; readonly value: string }[];
 }

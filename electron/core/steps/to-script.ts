@@ -1,11 +1,10 @@
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { assertNever, LabError } from '../../../shared/errors.ts';
-import type { LabConfig } from '../../../shared/model/request.ts';
+import { formatSecretMarker, listMissingSecrets } from '../../../shared/model/secret-markers.ts';
 import type { ScriptCommandLines } from '../../engines/traits.ts';
 import { formatCommandParts, toShellVariableName } from './command-line.ts';
 import { readPlannedRequest } from './labelled-request.ts';
-import { SecretMasker } from './secrets.ts';
-import { isSecretParameter, secretMask } from '../../lib/secrets/secret-parameters.ts';
+import { listUsedSecrets } from './lab-secrets.ts';
 import { listLedgerCommands } from './ledger.ts';
 import type { NodeCommand, Step } from './step.ts';
 
@@ -36,16 +35,15 @@ export function formatPlanAsScript(steps: readonly Step[], options: ScriptOption
     'set -eu',
   ];
   const body = steps.flatMap((step) => ['', `# ${step.title}`, ...formatNote(step), ...formatStep(step, options)]);
-  const config = readPlannedRequest(steps).config ?? {};
-  const maskedBody = new SecretMasker().addConfig(config).mask(body.join('\n'));
-  return [...header, ...formatSecretsGuard(config), maskedBody, ''].join('\n');
+  return [...header, ...formatSecretsGuard(steps), ...body, ''].join('\n');
 }
 
-/** Formats the line that ends a script with masked secrets, which would otherwise use the mask as a password. */
-function formatSecretsGuard(config: LabConfig): readonly string[] {
-  const keys = Object.entries(config).flatMap(([key, value]) => (isSecretParameter(key, value) ? key : []));
-  const advice = `Replace each ${secretMask} in this script with the value of ${keys.join(' or ')}, and delete this line.`;
-  return keys.length === 0 ? [] : [`echo ${formatShellLine([advice])} >&2; exit 1`];
+/** Formats the line that ends a script with markers, which would otherwise use a marker as a password. */
+function formatSecretsGuard(steps: readonly Step[]): readonly string[] {
+  const labNames = listMissingSecrets(readPlannedRequest(steps));
+  const markers = listUsedSecrets(steps).flatMap((name) => (labNames.includes(name) ? formatSecretMarker(name) : []));
+  const advice = `Replace each ${markers.join(' and ')} in this script with its value, except in labels, and delete this line.`;
+  return markers.length === 0 ? [] : [`echo ${formatShellLine([advice])} >&2; exit 1`];
 }
 
 /** Formats the step's note as comment lines. */

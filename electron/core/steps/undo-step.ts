@@ -7,6 +7,8 @@ import { resolveCommandInput } from './command-input.ts';
 import type { StepRecord } from './execution-record.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
 import { resolveArguments, type NodeCommand, type StepOf } from './step.ts';
+import { fillCommand } from './lab-secrets.ts';
+import { storeLabSecrets } from './make-nodes.ts';
 
 /** The timeout of one undo command, before the engine's timeout factor is applied. */
 const commandTimeoutMs = 30_000;
@@ -126,6 +128,7 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
     );
     execution.engineIdsByNode.set(spec.node, id);
     await execution.engine.nodes.start(id);
+    await storeLabSecrets(spec, execution);
   }
   return missingSpecs.length > 0;
 }
@@ -148,10 +151,11 @@ export async function runUndoCommands(
   for (const command of commands) {
     const id = execution.engineIdsByNode.get(command.node);
     if (id === undefined) continue;
-    const argv = resolveArguments(command.words, execution.record.capturedOutputs);
+    const filled = fillCommand(command, execution.record.labSecrets);
+    const argv = resolveArguments(filled.words, execution.record.capturedOutputs);
     const options = {
       timeoutMs: getUndoTimeoutMs(execution),
-      ...resolveCommandInput(command, execution.record.capturedOutputs),
+      ...resolveCommandInput(filled, execution.record.capturedOutputs),
     };
     const result = await execution.engine.exec(id, argv, options).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../../lib/state/state-file.ts';
 import type { FoundResources, FoundNetwork, FoundNode } from '../found-resources.ts';
+import { getLabelsWithoutSecrets } from '../request-label.ts';
 
 const commonFields = { id: v.string(), name: v.string(), lab: v.string(), labels: v.record(v.string(), v.string()) };
 const fileSchema = v.object({
@@ -143,7 +144,6 @@ async function writeListing(
     nodes: nodes.map(toStoredNode),
     networks: networks.map(toStoredNetwork),
   };
-  // `StateFile` is private to the user, which matters because labels can contain secrets from a lab's settings.
   const stateFile = new StateFile(path);
   const text = JSON.stringify(file);
   if ((await stateFile.read()) !== text) await stateFile.write(text);
@@ -160,11 +160,17 @@ const toStoredNode = ({ id, name, lab, labels, node, createdAt, memoryMiB, host 
   id,
   name,
   lab,
-  labels,
+  labels: getLabelsWithoutSecrets({ labels }),
   node,
   createdAt,
   memoryMiB,
   host,
 });
 
-const toStoredNetwork = ({ id, name, lab, labels, subnet }: FoundNetwork) => ({ id, name, lab, labels, subnet });
+const toStoredNetwork = ({ id, name, lab, labels, subnet }: FoundNetwork) => ({
+  id,
+  name,
+  lab,
+  labels: getLabelsWithoutSecrets({ labels }),
+  subnet,
+});

@@ -22,6 +22,13 @@ test('a flood is thinned out, but keeps its ends, its pause and its count', () =
   expect(lines.reduce((sum, { omittedBefore = 0 }) => sum + 1 + omittedBefore, 0)).toBe(50_000);
 });
 
+test('a short secret is masked as a word, and any secret in its usual encodings', () => {
+  const variables = { PIN_SECRET: 'x7', USE_AUTH: '1', PASSWORD: 'a/b "c"' };
+  expect(listTexts('x7 0x7f 1 a%2Fb%20%22c%22 a/b \\"c\\" YS9iICJjIg==', variables)).toEqual([
+    '$PIN_SECRET 0x7f 1 $PASSWORD $PASSWORD $PASSWORD',
+  ]);
+});
+
 test('a long line is shortened after its secret was masked', () => {
   const [text] = listTexts(`${'x '.repeat(195)}hunter2hunter2hunter2${' y'.repeat(100_000)}`, {
     API_TOKEN: 'hunter2hunter2hunter2',

@@ -7,6 +7,8 @@ import { formatActionLine } from '../../core/requests/lab-changes.ts';
 import { writeAppliedActions, type AppliedActions } from '../../core/runs/recovery/applied-actions.ts';
 import type { LabFileDeps } from './deployed-lab-state.ts';
 import type { ApplyPlan } from './plan-apply.ts';
+import { listSecretNames, type SecretValues } from '../../../shared/model/secret-markers.ts';
+import { requireAllSecrets } from '../../core/requests/request-secrets.ts';
 
 type StartedRun = { readonly runId: string };
 
@@ -14,6 +16,8 @@ type StartedRun = { readonly runId: string };
 export interface ApplyControls {
   /** Required if the plan has an interrupted action. */
   readonly interrupted: InterruptedActionChoice | undefined;
+  /** The values of the markers in the plan's actions. */
+  readonly secrets?: SecretValues | undefined;
   /** Once it has aborted, no further run is started. */
   readonly signal: AbortSignal;
   /** Waits until a run has succeeded. Otherwise it undoes the run, and throws. */
@@ -53,6 +57,7 @@ export async function applyPlan(
 ): Promise<void> {
   requireInterruptedChoice(plan, controls.interrupted, 'Choose whether to repeat or to skip it.');
   const { changes } = plan;
+  requireAllSecrets({ then: changes.actions }, controls.secrets);
   const { request, appliedActions: storedProgress } = plan.currentLab;
   const skipsInterruptedAction = plan.interruptedAction !== null && controls.interrupted === 'skip';
   const lab = request.name;
@@ -90,7 +95,7 @@ async function startAction(
   client: LabFileDeps['client'],
   lab: string,
   { do: actionId, on: nodeArg, with: settings }: NextAction,
-  { signal, report = () => undefined, withApproval = (call) => call() }: ApplyControls,
+  { signal, secrets, report = () => undefined, withApproval = (call) => call() }: ApplyControls,
 ): Promise<StartedRun> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   const [node] = await resolveNodesViaBackend(
@@ -103,5 +108,12 @@ async function startAction(
     return withApproval(() => client.call('member.add', { lab, ...pickRequestedZone(settings) }));
   if (actionId === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
-  return client.call('lab.action', { lab, action: actionId, ...(node === undefined ? {} : { node }), settings });
+  const hasMarkers = listSecretNames(settings).length > 0;
+  return client.call('lab.action', {
+    lab,
+    action: actionId,
+    ...(node === undefined ? {} : { node }),
+    settings,
+    ...(hasMarkers && { secrets }),
+  });
 }

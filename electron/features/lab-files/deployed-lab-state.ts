@@ -9,6 +9,8 @@ import type { BackendClient } from '../../../shared/rpc/client.ts';
 import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { mapCurrentZones } from '../../core/runs/node-zones.ts';
+import type { SecretValues } from '../../../shared/model/secret-markers.ts';
+import { readLabSecrets } from '../../core/steps/lab-secrets.ts';
 
 /** What exporting and applying a lab file need. */
 export interface LabFileDeps {
@@ -22,6 +24,8 @@ export interface LabFileDeps {
 export interface DeployedLabState extends CurrentLab {
   readonly appliedActions: AppliedActions;
   readonly resources: FoundResources;
+  /** The values of the markers in `request`, as far as the nodes have them. */
+  readonly secrets: SecretValues;
 }
 
 /**
@@ -42,7 +46,8 @@ export async function readDeployedLabState(
   const members = resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null).map(({ node }) => node);
   const followUps = request.then ?? [];
   const actions = [...followUps, ...appliedActions.actions];
-  return { request, members: members.toSorted(compareNames), actions, appliedActions, resources };
+  const secrets = await readLabSecrets(engine, resources);
+  return { request, members: members.toSorted(compareNames), actions, appliedActions, resources, secrets };
 }
 
 /** Adds the present zones to a lab's state. The lab is only inspected if its product stores the zones. */

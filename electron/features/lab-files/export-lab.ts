@@ -8,9 +8,11 @@ import { readRequest } from '../../core/requests/request.ts';
 import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { readDeployedLabState, withCurrentZones, type LabFileDeps } from './deployed-lab-state.ts';
+import { concealRequest } from '../../core/requests/request-secrets.ts';
 
 /**
- * Builds a lab file that would deploy the lab again, with warnings if the file would not reproduce it.
+ * Builds a lab file that would deploy the lab again, with a marker for each secret, and with warnings if the file would
+ * not reproduce it.
  * @throws LabError 'input/unknown' | 'engine/*'
  */
 export async function exportDeployedLab(
@@ -19,10 +21,11 @@ export async function exportDeployedLab(
 ): Promise<ExportedLabFile> {
   const currentLab = await readDeployedLabState(engine, lab);
   if (currentLab === null) throw createUnknownLabError(lab);
-  const labFile = exportLabFile(
-    await withCurrentZones({ client, recipes }, currentLab),
-    getLabRecipe(recipes, currentLab.request, currentLab.resources).info,
-  );
+  const { info } = getLabRecipe(recipes, currentLab.request, currentLab.resources);
+  // The actions that `quorate apply` has run are stored in the nodes, with their secrets.
+  const { request } = concealRequest({ ...currentLab.request, then: currentLab.actions }, currentLab.secrets, info);
+  const labWithZones = await withCurrentZones({ client, recipes }, currentLab);
+  const labFile = exportLabFile({ ...labWithZones, request, actions: request.then ?? [] }, info);
   const { card: recipeCard, changed: recipeChangeText } = await client.call('lab.recipe', { lab });
   // A recipe folder that the user has not added to the list of recipes cannot be deployed by name, so export its path.
   const unlistedFolder = recipeCard?.version?.origin === 'folder' ? recipeCard.version.folder : undefined;

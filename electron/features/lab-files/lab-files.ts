@@ -26,6 +26,7 @@ import {
   refuseUnfinishedDeploy,
   type ApplyPlan,
 } from './plan-apply.ts';
+import { listSecretNames } from '../../../shared/model/secret-markers.ts';
 
 /** The result of comparing a lab with an uploaded file. */
 type Comparison = { readonly notes: readonly string[] } & (
@@ -55,6 +56,7 @@ export class LabFiles {
       return { problems, notes, changes: [], losses: [], refusal: null, interruptedAction: null, fingerprint: '' };
     }
     const refusal = await this.#refuseInapplicable(plan).then(() => null, toWireError);
+    const secretNames = listSecretNames(plan.changes.actions);
     return {
       problems: [],
       notes,
@@ -62,6 +64,7 @@ export class LabFiles {
       losses: plan.losses,
       refusal,
       interruptedAction: plan.interruptedAction === null ? null : formatActionLine(plan.interruptedAction),
+      ...(secretNames.length > 0 && { secretNames }),
       fingerprint: computeFingerprint(plan),
     };
   }
@@ -85,7 +88,7 @@ export class LabFiles {
     await Promise.allSettled(this.#appliesByLab.values());
   }
 
-  async #compareAndApply({ fingerprint, interrupted, ...upload }: LabFileApplication): Promise<void> {
+  async #compareAndApply({ fingerprint, interrupted, secrets, ...upload }: LabFileApplication): Promise<void> {
     const comparison = await this.#compare(upload);
     const { plan } = comparison;
     if (plan === null) throw combineValidationErrors(comparison.errors, upload.fileName);
@@ -97,6 +100,7 @@ export class LabFiles {
     const { signal } = this.#shutdown;
     await applyPlan(this.deps, plan, {
       interrupted,
+      secrets,
       signal,
       followRun: (runId) => waitForRun(this.deps.client, runId, signal, undefined, 'run.undo'),
     });

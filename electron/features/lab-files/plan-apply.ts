@@ -16,10 +16,12 @@ import {
 import { truncateUserInput } from '../../core/requests/read-settings.ts';
 import { getRequestedRecipe, readRequest } from '../../core/requests/request.ts';
 import { withCurrentZones, type DeployedLabState, type LabFileDeps } from './deployed-lab-state.ts';
+import { fillUserTexts } from '../../../shared/model/secret-markers.ts';
 
 /** The changes that would make a lab match a lab file. */
 export interface ApplyPlan {
   readonly currentLab: DeployedLabState;
+  /** Its actions are as the file has them, so with any secrets. */
   readonly changes: LabFileDiff;
   /** The packages and the layer of the file. */
   readonly layer: LabLayer;
@@ -50,12 +52,20 @@ export async function planApply(
     currentLab.resources.nodes[0]?.place?.name ??
     (await client.call('engine.look', {})).engine ??
     '';
-  const labWithTarget = { ...currentLab, request: { ...currentLab.request, on: engineTarget } };
-  const changes = diffLabAgainstFile(
+  const labWithTarget = {
+    ...currentLab,
+    request: { ...fillUserTexts(currentLab.request, currentLab.secrets), on: engineTarget },
+    actions: [
+      ...(fillUserTexts(currentLab.request, currentLab.secrets).then ?? []),
+      ...currentLab.appliedActions.actions,
+    ],
+  };
+  const diff = diffLabAgainstFile(
     hasZones ? await withCurrentZones({ client, recipes }, labWithTarget) : labWithTarget,
-    desiredRequest,
+    fillUserTexts(desiredRequest, input.secrets ?? {}),
     info,
   );
+  const changes = { ...diff, actions: desiredRequest.then?.slice(currentLab.actions.length) ?? [] };
   // `changes.actions` omits the actions that earlier applies have completed, so an interrupted one comes first.
   const interruptedAction = currentLab.appliedActions.interrupted ? (changes.actions[0] ?? null) : null;
   return {

@@ -1,5 +1,5 @@
 import { tokenPattern } from './is-secret.ts';
-import { maskPasswords } from './mask-passwords.ts';
+import { maskPasswords, passwordPatterns } from './mask-passwords.ts';
 
 /** Matches a PEM private key. If its end is missing, as in a truncated log, the rest of the text matches. */
 const privateKeyPattern = /-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g;
@@ -19,6 +19,16 @@ const repeatedPasswordPatterns = [
   /('(?:\w+ )?[\w-]+(?:pass?|auth) )[^'\n]+(?=')/gi,
   // The notice about a new value, e.g. `"ssl_passphrase_command" changed to "x"`.
   /((?:passphrase|password(?!_encryption)|secret)\w*" changed to ").+(?=")/gi,
+];
+
+/** The patterns of all that {@link maskSecrets} masks. Group 1, if there is one, is the text before the secret. */
+export const secretPatterns: readonly RegExp[] = [
+  privateKeyPattern,
+  ...passwordPatterns,
+  ...repeatedPasswordPatterns,
+  secretInJsonPattern,
+  authorizationPattern,
+  tokenPattern,
 ];
 
 /**

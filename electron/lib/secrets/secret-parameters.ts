@@ -1,6 +1,7 @@
 import type { LabConfig } from '../../../shared/model/request.ts';
 import { isSecret } from './is-secret.ts';
 import { maskPasswords } from './mask-passwords.ts';
+import { listSecretNames } from '../../../shared/model/secret-markers.ts';
 
 /** What is shown in place of a secret. */
 export const secretMask = '••••••';
@@ -14,11 +15,16 @@ const switchValue = /^(?:yes|no|on|off|true|false|)$/i;
 export function isSecretParameter(key: string, value: string): boolean {
   if (switchValue.test(value)) return false;
   const name = aboutSecretName.test(key) ? '' : key;
-  return isSecret(name, value) || /pass$/i.test(name) || maskPasswords(value) !== value;
+  // No shell reads the value, so a password that begins with `$` is no variable.
+  const text = value.replaceAll('$', '%');
+  return isSecret(name, value) || /pass$/i.test(name) || maskPasswords(text) !== text;
 }
 
 /** Returns a lab's `config` as it may be shown. */
 export const maskConfig = (config: LabConfig): LabConfig =>
   Object.fromEntries(
-    Object.entries(config).map(([key, value]) => [key, isSecretParameter(key, value) ? secretMask : value]),
+    Object.entries(config).map(([key, value]) => [
+      key,
+      listSecretNames(value).length > 0 || isSecretParameter(key, value) ? secretMask : value,
+    ]),
   );

@@ -52,7 +52,7 @@ export const describeServerConfig = (dialect: LxdDialect): RecipeConfig => ({
           .join('\n'),
       ],
     },
-    { ...buildApplyConfigCommand(dialect, node), explainFailure: explainRefusedConfig(node, config) },
+    { ...buildApplyConfigCommand(dialect, node), explainFailure: explainRefusedConfig(node) },
   ],
 });
 

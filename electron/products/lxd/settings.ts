@@ -99,7 +99,7 @@ function checkPassword(bootstrapPreseed: string, joinPreseed: string): void {
   if (joinPassword === undefined || usesPlaceholder(joinPreseed, 'TOKEN') || joinPassword === trustPassword) return;
   throw new LabError('input/invalid', 'The first node does not set the password with which the others join.', {
     field: 'settings.joinPreseed',
-    fix: `Write \`core.trust_password: ${joinPassword}\` below \`config\` of the bootstrap preseed, or join with $TOKEN.`,
+    fix: `Write \`core.trust_password: ${joinPassword === '$PASSWORD' ? joinPassword : 'THE_SAME_PASSWORD'}\` below \`config\` of the bootstrap preseed, or join with $TOKEN.`,
   });
 }
 

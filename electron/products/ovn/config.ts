@@ -98,6 +98,8 @@ done`;
 const formatAssignments = (column: Column, entries: Entries) =>
   entries.map(([name, value]) => `${column}:${name}=${JSON.stringify(value)}`);
 
+const escapeSecret = (value: string): string => JSON.stringify(value).slice(1, -1);
+
 const buildVsctlCommand = (node: string, entries: Entries): NodeCommand =>
   nodeCommand(
     node,
@@ -133,7 +135,11 @@ function planGlobalOptions(lab: LabContext, config: LabConfig, programPrefix: st
     probe: nbctl(1, 'wait-until'),
     isDone: onlyByProbe,
   };
-  return [commandsStep(guide.id, title, [guided(guide, [nbctl(30, 'set')])], { isTemporaryRefusal: hasNoLeader })];
+  return [
+    commandsStep(guide.id, title, [guided(guide, [{ ...nbctl(30, 'set'), escapeSecret }])], {
+      isTemporaryRefusal: hasNoLeader,
+    }),
+  ];
 }
 
 /** How the OVN recipes differ in their `config`. */
@@ -167,9 +173,9 @@ export function describeOvnConfig({
         {
           ...nodeCommand(node, 'bash', '-s', ...keys),
           stdin: [checkNamesScript],
-          explainFailure: explainRefusedConfig(node, config),
+          explainFailure: explainRefusedConfig(node),
         },
-        ...(entries.length > 0 && hasChassis ? [buildChassisCommand(node, entries)] : []),
+        ...(entries.length > 0 && hasChassis ? [{ ...buildChassisCommand(node, entries), escapeSecret }] : []),
       ];
     },
     planClusterSteps: (lab, config) => planGlobalOptions(lab, config, programPrefix),

@@ -40,6 +40,9 @@ export const createPostgresConfig = (reservedByRecipe: readonly ReservedPattern[
   ],
 });
 
+/** In a quoted value, a quote and a backslash are doubled (PostgreSQL 17 documentation, 19.1.2). */
+const escapeValue = (value: string): string => value.replaceAll(/['\\]/g, '$&$&');
+
 /** Builds the command that writes the parameters, unless the node has them: the user may have edited them since. */
 const writeConfigCommand = (node: string, config: LabConfig): NodeCommand => ({
   ...asPostgres(
@@ -49,11 +52,9 @@ const writeConfigCommand = (node: string, config: LabConfig): NodeCommand => ({
     'umask 007; cat >"$0.new"; [ -e "$0" ] || mv "$0.new" "$0"; rm -f "$0.new"',
     labConfigFile,
   ),
-  // In a quoted value, a quote and a backslash are doubled (PostgreSQL 17 documentation, 19.1.2).
   // A later line only hides an earlier one with the same case. Otherwise `pg_file_settings` reports an error.
-  stdin: Object.entries(config).map(
-    ([key, value]) => `${key.toLowerCase()} = '${value.replaceAll(/['\\]/g, '$&$&')}'\n`,
-  ),
+  stdin: Object.entries(config).map(([key, value]) => `${key.toLowerCase()} = '${escapeValue(value)}'\n`),
+  escapeSecret: escapeValue,
 });
 
 const tryConfigCommand = (node: string): NodeCommand => ({

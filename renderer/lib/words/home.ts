@@ -192,6 +192,7 @@ export const homeWords = {
       }),
       data: { title: 'Data', help: 'Absolute paths of the files to load once the lab is healthy. One per line.' },
     },
+    secretHelp: (marker: string) => `The secret that \`${marker}\` stands for. Only the nodes store it.`,
     afterDeploy: 'After the deploy:',
     followUp: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>
       [

@@ -3,6 +3,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { clientFilesFolder, type AccessContext, type ClientAccess } from '../../recipes/client-access.ts';
 import type { FileApplication, RecipeFile } from '../format/recipe-file.ts';
 import { buildMemberVariables, buildScriptArgv } from '../run-script.ts';
+import { listSecretNames } from '../../../../shared/model/secret-markers.ts';
 
 /**
  * A variable that the script under `application` has printed, with its value or with the path of a file in the node.
@@ -54,6 +55,9 @@ export async function describeFolderAccess(
     settings.map(({ key, default: defaultValue }) => [key, String(lab.request.settings[key] ?? defaultValue)]),
   );
   if (proxy === null || (proxy.when !== null && settingValues[proxy.when] !== 'true')) return { variables, files };
+  // The request only has markers for secrets, whose values the scripts of a node have.
+  for (const [key, value] of Object.entries(settingValues))
+    if (listSecretNames(value).length > 0) settingValues[key] = await lab.exec(toArgv(`printf %s "$${key}"`));
   const environment = { ...variables, ...settingValues, ...memberVariables, lab: lab.request.name };
   return {
     variables,

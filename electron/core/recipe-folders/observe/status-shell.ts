@@ -5,6 +5,7 @@ import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
 import { maxStatusChars } from './status-line.ts';
 import { memberMarkerFile } from '../../recipes/by-hand.ts';
+import { secretVariablesFile } from '../../recipes/secret-variables.ts';
 
 /** The time between SIGTERM and SIGKILL for a script that has timed out. */
 const killGraceSeconds = 2;
@@ -75,6 +76,8 @@ const buildLoop = (mayBecomeResident: boolean): string =>
     // With -m, the script and its children form a process group, which can be killed as a whole.
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
     mayBecomeResident ? 'QUORATE_MAY_STAY="$BASHPID $QUORATE_MAY_STAY";' : 'exec 5>&- 6<&-;',
+    // The loop can be older than this file.
+    `[ ! -r ${secretVariablesFile} ] || . ${secretVariablesFile};`,
     '[ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
     // Run the script with the real stdout and stderr, and then send its exit code to the loop.
     `eval "$${statusScriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,

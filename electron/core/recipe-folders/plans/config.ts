@@ -14,7 +14,7 @@ export function buildFolderConfig({ about, example, reserved, set, check }: File
       const runOnce = (name: string, script: BashScript, subject?: string): NodeCommand => ({
         ...nodeCommand(node, 'run-script', '--once', `config-${name}`),
         stdin: [script],
-        explainFailure: explainRefusedConfig(node, config, subject),
+        explainFailure: explainRefusedConfig(node, subject),
       });
       const keys = Object.keys(config).join(' ');
       return [

@@ -7,6 +7,8 @@ import {
   type PowerChange,
 } from '../../../../shared/model/history.ts';
 import { splitNonEmptyLines, tryParseJson } from '../../../lib/state/state-file.ts';
+import { labelKeys } from '../../../engines/labels.ts';
+import { maskPasswords } from '../../../lib/secrets/mask-passwords.ts';
 
 /** One line of a lab's history file (JSON Lines). `pid` is the process that made the change. */
 const storedEntrySchema = v.object({ ...historyEntry.entries, version: v.literal(1), pid: v.number() });
@@ -22,8 +24,12 @@ export function parseHistoryFile(text: string | null): readonly HistoryEntry[] {
     .filter((line) => v.is(storedEntrySchema, line))
     .map((stored) => v.parse(historyEntry, isAbandoned(stored) ? markInterrupted(stored) : stored))
     .map((entry) => ({ ...entry, powerChanges: entry.powerChanges ?? derivePowerChanges(entry) }))
+    .map((entry) => ({ ...entry, rows: entry.rows.map((row) => ({ ...row, lines: row.lines.map(maskLabels) })) }))
     .toSorted((a, b) => a.startedAt - b.startedAt);
 }
+
+/** Releases up to 0.6.0 stored the commands that create a lab with the passwords of its settings in a label. */
+const maskLabels = (line: string): string => (line.includes(labelKeys.request) ? maskPasswords(line) : line);
 
 /**
  * Returns the text of a history file with an entry of this process added or replaced.

@@ -22,6 +22,7 @@ import { requireSnapshotRecord, type SnapshotRecord } from '../snapshots/record.
 import { buildRetainDiskSteps, getRetainedDiskName } from '../snapshots/replaced-disks.ts';
 import { findSnapshot } from '../snapshots/snapshot-store.ts';
 import { buildWorksAgainSteps } from './works-again.ts';
+import { readLabSecrets } from '../../steps/lab-secrets.ts';
 
 /** The labels that a node has from its saved disk. A container would keep them in place of its new disk's. */
 const diskLabels: readonly string[] = [
@@ -218,7 +219,8 @@ export class NodeMover {
   async #describeCrash(node: string): Promise<string | null> {
     const container = await tryRead(this.findContainer(node));
     if (container == null) return null;
-    const secrets = new SecretMasker().addConfig(parseRequestLabel(container.labels)?.config ?? {});
+    const labSecrets = await readLabSecrets(this.deps.engine, { nodes: [container], networks: [] });
+    const secrets = new SecretMasker().addUserSecrets(Object.values(labSecrets));
     const shell: NodeShell = async (line, argument = '') => {
       const command = ['sh', '-c', line, 'sh', argument];
       const result = await tryRead(this.deps.engine.exec(container.id, command, { timeoutMs: 10_000 }));
