@@ -111,6 +111,11 @@ export class KillLab {
     await retryInNode(this.name, 'node-1', write('later'));
   }
 
+  /** Whether the lab has the row written after the snapshot, as it does if `finish` has left the restore out. */
+  async isUnrestored(): Promise<boolean> {
+    return (await retryInNode(this.name, 'node-1', getRowCommands(this.recipe.info.kind).read)).includes('later');
+  }
+
   /** Checks that every node has the row written before the snapshot, and not the row written after it. */
   async expectAsSaved(): Promise<void> {
     for (const node of await this.nodes()) {

@@ -95,7 +95,10 @@ export function killSuite({ recipe, nodes, acts }: KillSuiteOptions): void {
       }
       await lab.saved('then');
       const steps = new StepwiseKiller();
-      await steps.killed(lab, ['snapshot', 'restore', name, 'then', '--yes']);
+      const restore = ['snapshot', 'restore', name, 'then', '--yes'];
+      await steps.killed(lab, restore);
+      // After the first step, the old nodes may still run.
+      if (await lab.isUnrestored()) await steps.killed(lab, restore);
       expect(steps.count).toBeGreaterThan(2);
       await lab.expectHealthy(nodes);
       await lab.expectAsSaved();

@@ -1,7 +1,6 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { OpenChanges } from '../../electron/core/runs/recovery/open-changes.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { getStateFolder } from '../../electron/lib/user-folders.ts';
 import { buildCli, inspectWithCli, quorate, startQuorate, testStateEnvironment } from './quorate.ts';
@@ -22,13 +21,13 @@ function prepare(schema: string): void {
   onTestFinished(async () => void (await quorate('destroy', lab, '--yes')));
 }
 
-async function killDeploy(): Promise<void> {
+async function killDeploy(step = 'Create the database'): Promise<void> {
   const { child, ended } = startQuorate(['deploy', file], testStateEnvironment);
-  child.stderr.on('data', (chunk) => String(chunk).includes('Create the database') && child.kill('SIGKILL'));
+  child.stderr.on('data', (chunk) => String(chunk).includes(step) && child.kill('SIGKILL'));
   await ended;
   await until(
-    async () => (await inspectWithCli(lab)).warnings.find(({ code }) => code === 'change/interrupted') ?? null,
-    () => 'no warning',
+    async () => (await inspectWithCli(lab)).state === 'incomplete' || null,
+    () => 'the lab is not incomplete',
   );
 }
 
@@ -49,7 +48,11 @@ test('a file with an error fails the deploy, and the lab stays for a corrected o
   const { exitCode, stderr } = await quorate('deploy', file);
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(/syntax error at or near "TABEL".*quorate data load/s);
-  expect((await inspectWithCli(lab)).warnings).toEqual([]);
+  expect((await inspectWithCli(lab)).state).toBe('incomplete');
+  expect(await quorate('data', 'load', lab, write('right.sql', 'CREATE TABLE t ();'), '--yes')).toMatchObject({
+    exitCode: 0,
+  });
+  expect(await inspectWithCli(lab)).toMatchObject({ state: 'complete', warnings: [] });
 });
 
 test('a deploy that is undone leaves no record of its load', { timeout: 180_000 }, async () => {
@@ -57,15 +60,30 @@ test('a deploy that is undone leaves no record of its load', { timeout: 180_000 
   const { ended } = startQuorate(['deploy', file, '--config', 'work_mme=1'], testStateEnvironment);
   expect((await ended).exitCode).toBe(1);
   expect(
-    await new OpenChanges(getStateFolder({ ...thisHost(), env: testStateEnvironment })).readStored(lab),
-  ).toBeNull();
+    existsSync(join(getStateFolder({ ...thisHost(), env: testStateEnvironment }), 'due-data', `${lab}.json`)),
+  ).toBe(false);
 });
 
-test('after a kill, `finish` loads the data', { timeout: 180_000 }, async () => {
+test.for([
+  ['Create the network', []],
+  ['Start node-1', ['--form']],
+  ['Create the database', []],
+] as const)('after a kill at "%s", `finish` loads the data', { timeout: 180_000 }, async ([step, options]) => {
   prepare('CREATE TABLE t (id int); INSERT INTO t VALUES (7);');
-  await killDeploy();
-  expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
+  await killDeploy(step);
+  expect(await quorate('finish', lab, ...options)).toMatchObject({ exitCode: 0 });
   expect(await query('TABLE t')).toBe('7');
+  expect(await inspectWithCli(lab)).toMatchObject({ state: 'complete', warnings: [] });
+});
+
+test('the lab stays incomplete if its file has changed or is gone', { timeout: 180_000 }, async () => {
+  prepare('CREATE TABLE t (id int);');
+  await killDeploy();
+  const path = write('schema.sql', '');
+  expect(await quorate('finish', lab)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has changed') });
+  rmSync(path);
+  expect(await quorate('finish', lab)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(path) });
+  expect((await inspectWithCli(lab)).state).toBe('incomplete');
 });
 
 test('after a kill, `finish` does not replace what was written since', { timeout: 180_000 }, async () => {

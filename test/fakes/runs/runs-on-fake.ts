@@ -40,7 +40,7 @@ export class RunsOnFake {
   }
 
   /** Creates a new `Runs` on the same engine, like a second backend that knows nothing of the existing runs. */
-  makeRuns(overrides: Pick<LiveRunsDependencies, 'lockLab'> = {}): Runs {
+  makeRuns(overrides: Pick<LiveRunsDependencies, 'lockLab' | 'openChanges'> = {}): Runs {
     const labs: RunsDeps['labs'] = {
       requireResources: async (lab) => {
         const found = await this.engine.list(lab);

@@ -7,40 +7,73 @@ import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { dataTimeoutMs } from '../../recipes/data/data.ts';
 import type { Step, StepTaskContext } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
-import { listContainerIds } from '../recovery/open-changes.ts';
+import type { DueData } from '../recovery/open-changes.ts';
 import type { ConductedRun, RunPlan } from '../run-plan.ts';
 import { listDataSource } from './list-source.ts';
 import { planLoad } from './plan-load.ts';
 import { DataTransfer, requireEarlierResult } from './transfer.ts';
 
 /**
- * Continues the plan of a deploy, or of its rest, with the load of the lab's `data`. From the start of the nodes until
- * the load has ended, a record says that it is due, so that a killed deploy does not look complete.
+ * Continues the plan of a deploy with the load of the lab's `data`. From before the first step until a load has
+ * succeeded, a record says that it is due, so that the lab does not look complete without it.
  */
-export function withInitialData(deps: RunsDeps, plan: RunPlan, { name: lab, data }: LabRequest): RunPlan {
+export async function withInitialData(
+  deps: RunsDeps,
+  plan: RunPlan,
+  { name: lab, data }: LabRequest,
+): Promise<RunPlan> {
   if (data === undefined) return plan;
-  const storeRecord = async () =>
-    deps.openChanges?.store(lab, {
-      title: `Load ${formatInputNames(data.map((path) => basename(path)))} into ${lab}`,
-      containers: listContainerIds(await deps.engine.list(lab)),
-      rest: { do: 'load-initial-data' },
+  await deps.openChanges?.storeDueData(lab, { paths: data, deployedAt: Date.now() });
+  return {
+    ...continueWithLoad(plan, async () => new InitialLoad(deps, lab, { paths: data }, /* isResumed */ false)),
+    onUndone: async () => deps.openChanges?.removeDueData(lab),
+  };
+}
+
+/** Continues any plan of `quorate finish` with the load of the lab's `data`, if that is still due by then. */
+export async function withDueData(deps: RunsDeps, plan: RunPlan): Promise<RunPlan> {
+  const { lab } = plan;
+  const findLoad = async () => {
+    const dueData = await deps.openChanges?.findDueData(lab, async () => {
+      const { nodes, networks } = await deps.labs.requireResources(lab);
+      return [...nodes, ...networks];
     });
+    return dueData ? new InitialLoad(deps, lab, dueData, /* isResumed */ true) : null;
+  };
+  return (await findLoad()) === null ? plan : continueWithLoad(plan, findLoad);
+}
+
+/** Runs a load after the last of the plans with which `plan` continues. */
+function continueWithLoad(plan: RunPlan, findLoad: () => Promise<InitialLoad | null>): RunPlan {
+  const { kind, lab, title, planNext, conductedRun } = plan;
+  if (planNext !== undefined) return { ...plan, planNext: async () => continueWithLoad(await planNext(), findLoad) };
+  if (conductedRun !== undefined) {
+    let current = conductedRun;
+    const both: ConductedRun = {
+      conduct: async (conductor) => {
+        await conductedRun.conduct(conductor);
+        const load = await findLoad();
+        current = load ?? current;
+        await load?.conduct(conductor);
+      },
+      isRolledBack: () => current.isRolledBack(),
+      get recoveryAdvice() {
+        return current.recoveryAdvice;
+      },
+    };
+    return { ...plan, conductedRun: both };
+  }
   return {
     ...plan,
-    onNodesRunning: async () => void (await Promise.all([plan.onNodesRunning?.(), storeRecord()])),
-    // After an undone `finish`, the lab still exists, and its load is still due.
-    onUndone: async () => (plan.kind === 'deploy' ? deps.openChanges?.remove(lab) : undefined),
     planNext: async () => {
       await plan.onDone?.();
-      const load = new InitialLoad(deps, lab, data, /* isResumed */ plan.kind !== 'deploy');
-      const { kind, title } = plan;
+      const load = await findLoad();
       return {
         kind,
         lab,
         title,
         steps: [],
-        conductedRun: load,
-        getLoadResult: () => load.plan?.getLoadResult?.() ?? null,
+        ...(load && { conductedRun: load, getLoadResult: () => load.plan?.getLoadResult?.() ?? null }),
         replan: async () => null,
         closeTerminals: () => 0,
       };
@@ -59,7 +92,7 @@ class InitialLoad implements ConductedRun {
   constructor(
     private readonly deps: RunsDeps,
     private readonly lab: string,
-    private readonly paths: readonly string[],
+    private readonly data: DueData,
     private readonly isResumed: boolean,
   ) {}
 
@@ -69,7 +102,7 @@ class InitialLoad implements ConductedRun {
   }
 
   async conduct(conductor: Parameters<ConductedRun['conduct']>[0]): Promise<void> {
-    const { deps, lab, paths } = this;
+    const { deps, lab } = this;
     let load: ConductedRun | undefined;
     try {
       await conductor.run([this.#buildCheckStep()]);
@@ -78,14 +111,12 @@ class InitialLoad implements ConductedRun {
       load = this.plan.conductedRun;
       await load?.conduct(conductor);
     } catch (error) {
-      const command = formatShellLine(['quorate', 'data', 'load', lab, ...paths]);
+      const command = formatShellLine(['quorate', 'data', 'load', lab, ...this.data.paths]);
       const wayOut =
         load?.isRolledBack() === false
           ? load.recoveryAdvice
-          : `${lab} runs without that data. To load it: \`${command}\``;
+          : `${lab} runs, but is incomplete until its data is loaded: \`${command}\``;
       this.recoveryAdvice = [toWireError(error).fix, wayOut].filter(Boolean).join(' ');
-      // The user has seen this error. A load that has begun keeps its own record.
-      if (load === undefined) await deps.openChanges?.remove(lab);
       throw error;
     } finally {
       await this.#transfer?.close();
@@ -93,13 +124,14 @@ class InitialLoad implements ConductedRun {
   }
 
   #buildCheckStep(): Step {
-    const title = `Check ${formatInputNames(this.paths.map((path) => basename(path)))}`;
+    const title = `Check ${formatInputNames(this.data.paths.map((path) => basename(path)))}`;
     const run = (task: StepTaskContext) => this.#check(task);
     return { kind: 'work', id: initialDataStepId, title, timeout: dataTimeoutMs, commandLines: [], run };
   }
 
   async #check({ signal, note }: StepTaskContext): Promise<void> {
-    const sources = await Promise.all(this.paths.map((path) => listDataSource(path, signal)));
+    const { paths, deployedAt } = this.data;
+    const sources = await Promise.all(paths.map((path) => listDataSource(path, signal, deployedAt)));
     const transfer = await DataTransfer.open(this.deps, { lab: this.lab, add: false, ...describeSources(sources) });
     this.#transfer = transfer;
     // `conduct` closes it again, and reports a failure to do so.

@@ -14,9 +14,14 @@ const chunkBytes = 90 * 1024;
 /**
  * Lists the entries of a file, pipe or folder that is to be loaded, and checks that all of them can be
  * read. Symbolic links are followed.
+ * @param unchangedSince a time after which no entry may have changed
  * @throws LabError 'input/invalid'
  */
-export async function listDataSource(root: string, signal: AbortSignal): Promise<DataSource> {
+export async function listDataSource(
+  root: string,
+  signal: AbortSignal,
+  unchangedSince = Infinity,
+): Promise<DataSource> {
   const entries: DataEntry[] = [];
   // `relativePath` is the path below the root, and is empty for the root itself.
   const addEntries = async (path: string, relativePath: string): Promise<void> => {
@@ -26,6 +31,9 @@ export async function listDataSource(root: string, signal: AbortSignal): Promise
       signal.throwIfAborted();
       const stats = await stat(path);
       await access(path, constants.R_OK);
+      // Unlike the time of modification, this one is also new if an older file has been put in its place.
+      if (stats.ctimeMs > unchangedSince)
+        throw new LabError('input/invalid', `${path} has changed since the deploy.`, { field: 'file' });
       if (stats.isDirectory()) {
         entries.push({ path: relativePath, bytes: 0, read: null }); // A folder has no content to read.
         const names = (await readdir(path)).filter((name) => name !== '.git');

@@ -1,22 +1,27 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
+import { formatInputNames } from '../../../../shared/model/data.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import { createLabRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';
+import { readLabelledRequest } from '../../steps/labelled-request.ts';
 import { layerInput } from '../../../../shared/model/layer.ts';
 
 // Some changes cannot be undone after a certain point, so `quorate finish` must complete them if they are interrupted:
 // - The move of a node to the image of another layer.
 // - The replacement of a node, once its old container is removed.
 // - A *quorum recovery*, an action that rebuilds a cluster from one surviving node and abandons the others.
-// - The loading of data, and a deploy that has yet to load its `data`.
+// - The loading of data.
 //
 // Such a change stores a record beforehand. The record *applies* only while the lab's containers are those that it
 // expects. Otherwise the change never reached that point, or the user has changed the lab since.
 //
 // For example, replacing `node-3` records the containers of `node-1` and `node-2`. While the old container of `node-3`
 // exists, the lab has one too many, so the record does not apply. The new container of `node-3` is allowed as an extra.
+//
+// A deploy that has yet to load its `data` has a record of its own, which outlasts all other changes of the lab.
 
 const stringList = v.pipe(v.array(v.string()), v.readonly());
 
@@ -60,6 +65,7 @@ const openChangeSchema = v.object({
   /**
    * The containers of the nodes that a quorum recovery abandons. They exist until its last step deletes them. `since`
    * is each one's {@link getNodeChangeTime}: if that changes, the container has run again and may have new writes.
+   * In a restore, they are the containers that it replaces.
    */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   /** What remains to be done. */
@@ -83,15 +89,27 @@ const openChangeSchema = v.object({
       gaveUp: stringList,
       settings: v.optional(v.record(v.string(), v.union([v.string(), v.number(), v.boolean()]))),
     }),
-    v.object({ do: v.literal('load-data') }),
+    /** `starts` has the {@link getNodeChangeTime} of each of `containers`. */
+    v.object({ do: v.literal('load-data'), starts: v.optional(v.array(v.nullable(v.number()))) }),
+    /** This record never applies. The restore's marker in the engine says that it is unfinished. */
+    v.object({ do: v.literal('restore-snapshot') }),
     nodeMoveSchema,
-    /** The rest of a deploy, and then the load of its `data`. */
+    /** The rest of a deploy, and then the load of its `data`. Only 0.6.0 stores this in place of {@link DueData}. */
     v.object({ do: v.literal('load-initial-data') }),
   ]),
 });
 
 /** The record of an open (unfinished) change. */
 export type OpenChange = v.InferOutput<typeof openChangeSchema>;
+
+const dueDataSchema = v.object({
+  paths: stringList,
+  /** When the deploy began, by the clock of this computer. */
+  deployedAt: v.optional(v.number()),
+});
+
+/** The files that a deploy has yet to load. */
+export type DueData = v.InferOutput<typeof dueDataSchema>;
 
 /** Lists the sorted ids of a lab's containers. */
 export const listContainerIds = (
@@ -118,16 +136,26 @@ function isAllowedExtraContainer({ retained = [], rest: remainingWork }: OpenCha
   return retained.some((one) => one.id === id && one.since === getNodeChangeTime(found));
 }
 
+function appliesTo(change: OpenChange, { nodes: allNodes }: Pick<FoundResources, 'nodes'>): boolean {
+  if (change.rest.do === 'restore-snapshot') return false;
+  // The follow-ups of a deploy can add and remove nodes.
+  if (change.rest.do === 'load-initial-data') return allNodes.some(({ id }) => change.containers.includes(id));
+  const nodes = allNodes.filter((node) => !isAllowedExtraContainer(change, node));
+  return listContainerIds({ nodes }).join() === change.containers.join();
+}
+
 /**
  * Stores the record of each lab's unfinished change, in one file per lab. The lab's lock keeps two processes from
  * writing the same file at once.
  */
 export class OpenChanges {
   readonly #records: LabRecords<OpenChange>;
+  readonly #dueData: LabRecords<DueData>;
 
   /** @param stateFolder the user's state folder */
   constructor(stateFolder: string) {
     this.#records = createLabRecordFiles(join(stateFolder, 'changes'));
+    this.#dueData = createLabRecordFiles(join(stateFolder, 'due-data'));
   }
 
   /** Returns the stored record of a lab, whether or not it still applies, or null if there is none. */
@@ -145,13 +173,45 @@ export class OpenChanges {
     findNodes: () => Promise<Pick<FoundResources, 'nodes'>>,
   ): Promise<OpenChange | null> {
     const change = await this.readStored(lab);
-    if (change === null) return null;
-    const { nodes: allNodes } = await findNodes();
-    // The follow-ups of a deploy can add and remove nodes.
-    if (change.rest.do === 'load-initial-data')
-      return allNodes.some(({ id }) => change.containers.includes(id)) ? change : null;
-    const nodes = allNodes.filter((node) => !isAllowedExtraContainer(change, node));
-    return listContainerIds({ nodes }).join() === change.containers.join() ? change : null;
+    if (change !== null && appliesTo(change, await findNodes())) return change;
+    const dueData = await this.findDueData(lab, async () => (await findNodes()).nodes);
+    if (dueData === null) return null;
+    const title = `Load ${formatInputNames(dueData.paths.map((path) => basename(path)))} into ${lab}`;
+    return { title, containers: [], rest: { do: 'load-initial-data' } };
+  }
+
+  /** Removes the record of a lab's change unless it applies. */
+  async removeUnlessApplicable(lab: string, findNodes: () => Promise<Pick<FoundResources, 'nodes'>>): Promise<void> {
+    const change = await this.readStored(lab);
+    if (change === null || !appliesTo(change, await findNodes())) await this.remove(lab);
+  }
+
+  /**
+   * Returns the files that the deploy of a lab has yet to load, or null. The labels alone never count, since somebody
+   * else's lab could name any file of this computer.
+   * @param findObjects returns the lab's nodes or networks, and is called only if there is a record
+   */
+  async findDueData(
+    lab: string,
+    findObjects: () => Promise<readonly Pick<FoundNode, 'id' | 'labels'>[]>,
+  ): Promise<DueData | null> {
+    const [change, stored] = await Promise.all([this.readStored(lab), this.#dueData.read(lab)]);
+    const parsed = v.safeParse(dueDataSchema, stored);
+    const releasedRecord = change?.rest.do === 'load-initial-data' ? change : null;
+    if (!parsed.success && releasedRecord === null) return null;
+    const objects = await findObjects();
+    const { data: paths = [] } = readLabelledRequest(objects);
+    if (parsed.success) return isDeepStrictEqual(parsed.output.paths, paths) ? parsed.output : null;
+    return objects.some(({ id }) => releasedRecord?.containers.includes(id)) ? { paths } : null;
+  }
+
+  /** @throws Error of the file system */
+  storeDueData(lab: string, dueData: DueData): Promise<void> {
+    return this.#dueData.write(lab, dueData);
+  }
+
+  removeDueData(lab: string): Promise<void> {
+    return this.#dueData.remove(lab);
   }
 
   /**

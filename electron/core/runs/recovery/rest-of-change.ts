@@ -6,8 +6,6 @@ import type { RunPlanner } from '../plans.ts';
 import { planReplace, planRestOfReplace } from '../replace-member.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
-import { readLabRequest } from '../../labs/read-lab-request.ts';
-import { withInitialData } from '../data/initial-data.ts';
 import { planRestOfMove } from '../rollout/finish-move.ts';
 
 /**
@@ -26,8 +24,7 @@ export async function recordOpenChange(
     await openChanges?.store(lab, resumeRecord);
     return;
   }
-  const applicableRecord = await openChanges?.findApplicable(lab, () => labs.requireResources(lab));
-  if (applicableRecord === null) await openChanges?.remove(lab);
+  await openChanges?.removeUnlessApplicable(lab, () => labs.requireResources(lab));
 }
 
 /**
@@ -44,7 +41,10 @@ export async function planRestOfChange(
   const { rest: remainingWork, title = '' } = openChange ?? {};
   switch (remainingWork?.do) {
     // No record applies, but the replacement of a node may have been interrupted just before its point of no return.
+    // Data that is due is loaded after whatever else `finish` does.
     case undefined:
+    case 'restore-snapshot':
+    case 'load-initial-data':
       return planForHalfRemovedNode(deps, plans, lab);
     case 'replace-member':
       return planRestOfReplace(deps, plans, lab, remainingWork);
@@ -55,11 +55,9 @@ export async function planRestOfChange(
         settings: remainingWork.settings,
       });
     case 'load-data':
-      return planRestOfLoad(deps, lab, title);
-    case 'load-initial-data': {
-      const request = readLabRequest(lab, await deps.labs.requireResources(lab));
-      return withInitialData(deps, await plans.finish(lab, firstFollowUpNumber), request);
-    }
+      return planRestOfLoad(deps, lab, { title, starts: remainingWork.starts }, () =>
+        plans.finish(lab, firstFollowUpNumber),
+      );
     case 'move-node':
       return planRestOfMove(deps, lab);
     default:

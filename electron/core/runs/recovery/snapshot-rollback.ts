@@ -6,14 +6,12 @@ import { isProofSnapshot, needsSnapshotRestore } from '../snapshots/proof-snapsh
 import { planRestore, buildRemoveProofSnapshotStep } from '../snapshots/restore.ts';
 
 /**
- * Plans what `quorate finish` does after an interrupted snapshot restore or an interrupted proof, and returns null if
- * there was neither. The plan restores the snapshot, so nodes that were stopped when it was taken stay stopped. If a
+ * Plans what `quorate finish` does after an interrupted proof, and returns null if
+ * there was none. The plan restores the snapshot, so nodes that were stopped when it was taken stay stopped. If a
  * proof needs no restore, the plan only removes its snapshot.
  */
 export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
-  const snapshots = await deps.engine.snapshots.list(lab);
-  const snapshot =
-    snapshots.find(({ operationInProgress }) => operationInProgress === 'restore') ?? snapshots.find(isProofSnapshot);
+  const snapshot = (await deps.engine.snapshots.list(lab)).find(isProofSnapshot);
   if (snapshot === undefined) return null;
   const title = formatFinishRestoreTitle(lab, snapshot.name);
   // A proof takes a snapshot before it kills nodes, and removes it at the end. Restoring it can be skipped in three

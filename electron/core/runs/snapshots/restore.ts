@@ -4,7 +4,7 @@ import type { LabLink } from '../../../../shared/model/link.ts';
 import { restoreWaitStepId } from '../../../../shared/model/run.ts';
 import { formatRestoreSnapshotTitle } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { SnapshotId } from '../../../engines/found-resources.ts';
+import type { FoundNode, SnapshotId } from '../../../engines/found-resources.ts';
 import type { NetworkSpec } from '../../../engines/specs.ts';
 import { createRestoredLabId, isOfEarlierLab, readLabId } from '../../../engines/lab-id.ts';
 import { labelKeys } from '../../../engines/labels.ts';
@@ -15,12 +15,15 @@ import type { Step, StepOf } from '../../steps/step.ts';
 import { overlapsAnySubnet } from '../../../engines/subnets.ts';
 import type { RunsDeps } from '../deps.ts';
 import { takeInventory, type LabInventory } from '../lab-inventory.ts';
+import { getNodeChangeTime } from '../recovery/open-changes.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { cleanUpInterruptedSnapshots, findSnapshot } from './snapshot-store.ts';
 import { isProofSnapshot } from './proof-snapshots.ts';
 import { readSavedLabId, requireSnapshotRecord, type SnapshotNodeRecord, type SnapshotRecord } from './record.ts';
 import { describeUnsettledState } from './settled.ts';
 import { buildRestoreDiskSteps } from './replaced-disks.ts';
+
+type RestoreDeps = Pick<RunsDeps, 'engine' | 'images' | 'openChanges'>;
 
 /** How long creating and starting the nodes may take, including copying back the data of LXD's nodes. */
 const nodesTimeoutMs = 900_000;
@@ -33,11 +36,17 @@ const settleTimeoutMs = 300_000;
 /**
  * Plans the run that replaces the current nodes and networks of a lab with those of a snapshot. The run recreates the
  * saved nodes, reapplies the faults that the lab had, and waits until everything works that worked when the snapshot
- * was taken. If the backend is killed during the run, `quorate finish` uses the same plan.
+ * was taken.
+ * @param restoredNodes the containers of an interrupted restore that have already run. They stay, with their writes
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/subnet-taken', before anything is changed
  */
-export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
-  const planSteps = () => planWholeRestore(deps, { lab, name });
+export async function planRestore(
+  deps: RunsDeps,
+  lab: string,
+  name: string,
+  restoredNodes: readonly FoundNode[] = [],
+): Promise<RunPlan> {
+  const planSteps = () => planWholeRestore(deps, { lab, name }, restoredNodes);
   return {
     kind: 'restore-snapshot',
     lab,
@@ -51,10 +60,14 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
 }
 
 /** Builds all steps of a restore, including the clean-up and the final wait. */
-async function planWholeRestore(deps: RunsDeps, { lab, name }: SnapshotId): Promise<readonly Step[]> {
+async function planWholeRestore(
+  deps: RunsDeps,
+  { lab, name }: SnapshotId,
+  restoredNodes: readonly FoundNode[],
+): Promise<readonly Step[]> {
   const { engine } = deps;
   // This comes first even if its steps are not used, because its checks apply to every snapshot.
-  const stepsUntilNodesRun = await planRestoreUntilNodesRun(deps, { lab, name });
+  const stepsUntilNodesRun = await planRestoreUntilNodesRun(deps, { lab, name }, restoredNodes);
   const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
   // A snapshot that `member replace` has made holds only the disk of the replaced node, and has steps of its own.
   const holdsOnlyOneDisk = record.replaced !== undefined;
@@ -81,9 +94,11 @@ async function planWholeRestore(deps: RunsDeps, { lab, name }: SnapshotId): Prom
  * @throws LabError as {@link planRestore}
  */
 export async function planRestoreUntilNodesRun(
-  { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
+  deps: RestoreDeps,
   { lab, name }: SnapshotId,
+  restoredNodes: readonly FoundNode[] = [],
 ): Promise<readonly Step[]> {
+  const { engine } = deps;
   const snapshot = await findSnapshot(engine, lab, name);
   const record = requireSnapshotRecord(lab, name, snapshot.record);
   const missingNodes = record.nodes
@@ -100,7 +115,7 @@ export async function planRestoreUntilNodesRun(
     );
   const inventory = await takeInventory(engine, lab);
   await refuseTakenSubnets(engine, record.networks, inventory);
-  return buildReplacementSteps({ engine, images }, snapshot, record, inventory);
+  return buildReplacementSteps(deps, snapshot, record, { ...inventory.nodesAndNetworks, restoredNodes });
 }
 
 /** Builds the step that removes the snapshot of a proof, even if taking it was interrupted. */
@@ -123,16 +138,22 @@ export function buildRemoveProofSnapshotStep(engine: Engine, { lab, name }: Snap
  * progress.
  */
 function buildReplacementSteps(
-  { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
+  deps: RestoreDeps,
   { lab, name }: SnapshotId,
   record: SnapshotRecord,
-  { nodesAndNetworks }: LabInventory,
+  current: LabInventory['nodesAndNetworks'] & { readonly restoredNodes: readonly FoundNode[] },
 ): readonly Step[] {
-  const currentNodes = nodesAndNetworks.nodes.map(({ node }) => node);
-  const networksToRemove = listChangedNetworks(record.networks, nodesAndNetworks.networks);
+  const { engine, images } = deps;
+  // All containers are created before the first is started, so they are complete if one of them has run.
+  const isResumed = current.restoredNodes.length > 0;
+  const currentNodes = isResumed ? [] : current.nodes.map(({ node }) => node);
+  const networksToRemove = listChangedNetworks(record.networks, current.networks);
   const idLabel = { [labelKeys.labId]: readSavedLabId(record) ?? createRestoredLabId() };
   const networks = record.networks.map((network) => ({ ...network, labels: { ...network.labels, ...idLabel } }));
   const { nodes } = record;
+  const nodesToStart = nodes.filter(
+    ({ spec }) => !current.restoredNodes.some(({ node, state }) => node === spec.node && state === 'paused'),
+  );
   const removeNodesStep: Step = {
     kind: 'remove-nodes',
     id: 'remove',
@@ -148,7 +169,7 @@ function buildReplacementSteps(
     networks: networksToRemove,
   };
   return [
-    buildSetMarkerStep(engine, { lab, name }),
+    ...(isResumed ? [] : [buildSetMarkerStep(deps, { lab, name }, current.nodes)]),
     ...(currentNodes.length === 0 ? [] : [removeNodesStep]),
     ...(networksToRemove.length === 0 ? [] : [removeNetworksStep]),
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks },
@@ -157,7 +178,7 @@ function buildReplacementSteps(
       id: 'nodes',
       title: nodes.length === 1 ? 'Start the saved node' : `Start the ${nodes.length} saved nodes`,
       timeout: nodesTimeoutMs,
-      nodes: nodes.map(({ spec, state }) => ({
+      nodes: nodesToStart.map(({ spec, state }) => ({
         ...spec,
         snapshot: name,
         // A node with the label `staysStopped` is created, but not started.
@@ -166,12 +187,16 @@ function buildReplacementSteps(
     },
     ...buildLinkFaultSteps({ engine, images }, lab, record.links ?? []),
     ...buildCutAndPauseSteps(engine, nodes),
-    buildClearMarkerStep(engine, { lab, name }),
+    buildClearMarkerStep(deps, { lab, name }),
   ];
 }
 
 /** Builds the step that sets the lab's restore marker, by which `quorate finish` recognises an interrupted restore. */
-function buildSetMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
+function buildSetMarkerStep(
+  { engine, openChanges }: RestoreDeps,
+  snapshot: SnapshotId,
+  replacedNodes: readonly FoundNode[],
+): StepOf<'work'> {
   const line = engine.traits.commandLines.changeSnapshotRecord('create', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
@@ -179,11 +204,20 @@ function buildSetMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'
     title: 'Record the start of the restore',
     timeout: 30_000,
     commandLines: [{ on: 'engine', line }],
-    run: () => engine.snapshots.markOperation(snapshot, 'restore'),
+    run: async () => {
+      await openChanges?.store(snapshot.lab, {
+        title: formatRestoreSnapshotTitle(snapshot.lab, snapshot.name),
+        containers: [],
+        retained: replacedNodes.map((node) => ({ id: node.id, since: getNodeChangeTime(node) })),
+        rest: { do: 'restore-snapshot' },
+      });
+      await engine.snapshots.markOperation(snapshot, 'restore');
+    },
   };
 }
 
-function buildClearMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
+/** Builds the step after which `quorate finish` no longer continues a restore. */
+export function buildClearMarkerStep({ engine, openChanges }: RestoreDeps, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.commandLines.changeSnapshotRecord('remove', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
@@ -191,7 +225,10 @@ function buildClearMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'wor
     title: 'Record the end of the restore',
     timeout: 30_000,
     commandLines: [{ on: 'engine', line }],
-    run: () => engine.snapshots.markOperation(snapshot, null),
+    run: async () => {
+      await engine.snapshots.markOperation(snapshot, null);
+      await openChanges?.remove(snapshot.lab);
+    },
   };
 }
 
@@ -252,9 +289,13 @@ function buildCutAndPauseSteps(engine: Engine, nodes: readonly SnapshotNodeRecor
         const lab = faultedNodes[0]?.spec.lab;
         const resources = await engine.list(lab);
         const faultInjections = faultedNodes.map(async ({ spec, state, cut: cutNetworks }) => {
-          const id = resources.nodes.find(({ node }) => node === spec.node)?.id ?? '';
-          for (const network of cutNetworks) await engine.nodes.disconnect(id, network);
-          if (state === 'paused') await engine.nodes.pause(id);
+          const found = resources.nodes.find(({ node }) => node === spec.node);
+          const id = found?.id ?? '';
+          // An interrupted restore may have done a part of this.
+          for (const network of cutNetworks)
+            if (found?.attachedNetworks.some((one) => one.network === network) !== false)
+              await engine.nodes.disconnect(id, network);
+          if (state === 'paused' && found?.state !== 'paused') await engine.nodes.pause(id);
         });
         await waitForAll(faultInjections);
       },

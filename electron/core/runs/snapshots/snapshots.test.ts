@@ -3,6 +3,8 @@ import { LabError } from '../../../../shared/errors.ts';
 import { deferred } from '../../../lib/deferred.ts';
 import type { FakeCall } from '../../../../test/fakes/engines/fake-calls.ts';
 import { RunsOnFake } from '../../../../test/fakes/runs/runs-on-fake.ts';
+import { createFolderWithFiles } from '../../../../test/fakes/own-recipes.ts';
+import { OpenChanges } from '../recovery/open-changes.ts';
 import { actOnNode } from '../../../engines/node-actions.ts';
 import { listLinkFaultsOfResources } from '../../../engines/links.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
@@ -231,7 +233,7 @@ describe('restoring a snapshot', () => {
     });
   });
 
-  it.each(['remove', 'create', 'start'] as const)(
+  it.each(['create', 'start'] as const)(
     'can be finished, repeated or followed by a destroy if it is killed in %s',
     async (method) => {
       await write('then');
@@ -249,6 +251,24 @@ describe('restoring a snapshot', () => {
       expect([await fake.countResources(), await fake.runs.listSnapshots()]).toEqual([0, []]);
     },
   );
+
+  it.each(['remove', 'start'] as const)('keeps what is written between a kill in %s and the finish', async (method) => {
+    const openChanges = new OpenChanges(createFolderWithFiles());
+    fake.runs = fake.makeRuns({ openChanges });
+    await take('one');
+    // The old containers then have the same labels as the new ones.
+    await restore('one');
+    await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
+    fake.runs = fake.makeRuns({ openChanges });
+    if (method === 'start') await fake.engine.nodes.start(await idOf('node-1'));
+    await write('since');
+    const { state, steps } = await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
+    expect([state, await read()]).toEqual(['done', ['since', 'since', 'since']]);
+    expect(Object.values(await states())).toEqual(['running', 'running', 'running']);
+    expect(steps.some(({ note }) => note.includes('quorate snapshot restore a one'))).toBe(method === 'remove');
+    expect((await fake.runs.listSnapshots('a')).map(({ restoring }) => restoring)).toEqual([undefined]);
+    expect(await openChanges.readStored('a')).toBeNull();
+  });
 
   it('is not continued by a finish if the lab was changed after the interruption', async () => {
     await take('one');

@@ -3,8 +3,8 @@ import type { PassContext } from '../pass.ts';
 
 /**
  * Adds the warning about a run that another process has in progress, or that was interrupted. Before the initial poll,
- * the state `complete` is shown as `unknown`, because the poll may find an interrupted proof, which makes the lab
- * `incomplete`.
+ * the state `complete` is shown as `unknown`, because the poll may find an interrupted proof or change, which
+ * makes the lab `incomplete`.
  */
 export function withOpenRun(view: LabView, { observers }: Pick<PassContext, 'observers'>): LabView {
   if (observers?.openRunWatch == null) return view;
@@ -12,6 +12,6 @@ export function withOpenRun(view: LabView, { observers }: Pick<PassContext, 'obs
   if (warning === undefined) return view.state === 'complete' ? { ...view, state: 'unknown' } : view;
   // The change of another process only needs a warning if it explains why the set-up is unfinished.
   if (warning === null || (warning.code === 'change/running' && view.state === 'complete')) return view;
-  const state = warning.code === 'proof/interrupted' ? 'incomplete' : view.state;
+  const state = ['proof/interrupted', 'change/interrupted'].includes(warning.code) ? 'incomplete' : view.state;
   return { ...view, state, warnings: [warning, ...view.warnings] };
 }
