@@ -97,6 +97,16 @@ const layers = {
 };
 
 /**
+ * Every verb that changes a lab, interrupted at a random step while a client writes.
+ * @type {Part}
+ */
+const interruptions = {
+  name: 'interruptions',
+  files: 'endurance/interrupted-verbs',
+  images: 'postgres etcd ovn microovn net',
+};
+
+/**
  * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they run only a sample of their
  * repetitive cases (`test/runner/sample.ts`).
  * @type {readonly Part[]}
@@ -111,6 +121,7 @@ export const longParts = [
       engine/node-base-others engine/run-example endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
   },
   { name: 'guard', files: 'engine/guard-*' },
+  interruptions,
   { ...layers, shortenedTo: 'one file' },
   { name: 'data', files: 'engine/data-* engine/postgres-data* engine/*-data', packages: keyring },
   {
@@ -210,6 +221,7 @@ export const parts = [
   { ...buildRecipeCasesPart(recipeNames), name: 'evidence', files: 'endurance/evidence' },
   procedures,
   story,
+  interruptions,
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

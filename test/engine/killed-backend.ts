@@ -22,7 +22,7 @@ export interface KillResult {
 /**
  * Matches a step as the command line reports it, e.g. `✓ 3/6 Start 3 nodes  1.3 s`. The steps of a trial have no total.
  */
-const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
+export const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
 
 /**
  * Runs the command line and kills it with SIGKILL as soon as it has reported step number `after`, or the first step for
