@@ -63,8 +63,7 @@ const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
       await kill('snapshot', 'restore', lab.name, 'then', '--yes');
       await lab.atRest();
       await runQuorateOrThrow('finish', lab.name);
-      if (step === 1 && (await lab.isUnrestored()))
-        await runQuorateOrThrow('snapshot', 'restore', lab.name, 'then', '--yes');
+      if (await lab.isUnrestored()) await runQuorateOrThrow('snapshot', 'restore', lab.name, 'then', '--yes');
       await lab.expectHealthy(nodes);
       await lab.expectAsSaved();
     },

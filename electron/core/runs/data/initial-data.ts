@@ -21,12 +21,13 @@ export async function withInitialData(
   deps: RunsDeps,
   plan: RunPlan,
   { name: lab, data }: LabRequest,
+  labId: string,
 ): Promise<RunPlan> {
   if (data === undefined) return plan;
-  await deps.openChanges?.storeDueData(lab, { paths: data, deployedAt: Date.now() });
+  await deps.openChanges?.storeDueData(lab, labId, { paths: data, deployedAt: Date.now() });
   return {
     ...continueWithLoad(plan, async () => new InitialLoad(deps, lab, { paths: data }, /* isResumed */ false)),
-    onUndone: async () => deps.openChanges?.removeDueData(lab),
+    onUndone: async () => deps.openChanges?.removeDueData(lab, labId),
   };
 }
 
@@ -34,10 +35,7 @@ export async function withInitialData(
 export async function withDueData(deps: RunsDeps, plan: RunPlan): Promise<RunPlan> {
   const { lab } = plan;
   const findLoad = async () => {
-    const dueData = await deps.openChanges?.findDueData(lab, async () => {
-      const { nodes, networks } = await deps.labs.requireResources(lab);
-      return [...nodes, ...networks];
-    });
+    const dueData = await deps.openChanges?.findDueData(lab, () => deps.engine.list(lab));
     return dueData ? new InitialLoad(deps, lab, dueData, /* isResumed */ true) : null;
   };
   return (await findLoad()) === null ? plan : continueWithLoad(plan, findLoad);

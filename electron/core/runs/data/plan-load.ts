@@ -4,6 +4,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
+import { readLabId } from '../../../engines/lab-id.ts';
 import { withFindings } from '../../recipes/data/description.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
@@ -70,7 +71,7 @@ export async function planLoad(
   });
   transfer.checkedLoad = null; // The checked files can be loaded only once.
   const onReplaced = async () => {
-    await deps.openChanges?.removeDueData(run.lab);
+    await deps.openChanges?.removeDueData(run.lab, readLabId(lab.resources));
     await deps.openChanges?.remove(run.lab);
   };
   const progress = { hasBegun: () => hasReplacementBegun, onReplaced };
@@ -170,7 +171,7 @@ export async function planRestOfLoad(
     },
   ];
   const onDone = async () => {
-    if (planSwitchToStagedData !== undefined) await deps.openChanges?.removeDueData(lab);
+    if (planSwitchToStagedData !== undefined) await deps.openChanges?.removeDueData(lab, readLabId(labState.resources));
     await forgetUnfinishedLoad();
   };
   // A retry could repeat the switch after the servers have been started, which only a new plan can tell.

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { createFolderWithFiles } from '../../../../test/fakes/own-recipes.ts';
-import type { FoundNode } from '../../../engines/found-resources.ts';
+import type { FoundNetwork, FoundNode } from '../../../engines/found-resources.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { OpenChanges } from './open-changes.ts';
 
 const withNodes =
   (...ids: string[]) =>
   () =>
-    Promise.resolve({ nodes: ids.map((id) => ({ id, node: id }) as FoundNode) });
+    Promise.resolve({ nodes: ids.map((id) => ({ id, node: id }) as FoundNode), networks: [] });
 
 test('a change is only open while the lab has the containers of its point of no return', async () => {
   const changes = new OpenChanges(createFolderWithFiles());
@@ -20,19 +20,20 @@ test('a change is only open while the lab has the containers of its point of no 
   expect(await changes.findApplicable('lab', withNodes('a', 'b'))).toBeNull();
 });
 
-test('data stays due through other changes, but only for a lab that was deployed with it', async () => {
+test('data stays due through other changes, but only for the lab that was deployed with it', async () => {
   const changes = new OpenChanges(createFolderWithFiles());
-  const deployedWith = (...data: string[]) => {
-    const labels: FoundNode['labels'] = { [labelKeys.request]: JSON.stringify({ data }) };
-    return () => Promise.resolve({ nodes: [{ id: 'a', node: 'a', labels } as FoundNode] });
+  const findTitle = async (labId: string) => {
+    const labels: FoundNetwork['labels'] = { [labelKeys.labId]: labId };
+    const objects = { ...(await withNodes('a')()), networks: [{ labels } as FoundNetwork] };
+    return (await changes.findApplicable('lab', async () => objects))?.title;
   };
-  const findTitle = async (path: string) => (await changes.findApplicable('lab', deployedWith(path)))?.title;
-  expect(await findTitle('/shop.sql')).toBeUndefined();
-  await changes.storeDueData('lab', { paths: ['/shop.sql'] });
+  await changes.storeDueData('lab', 'old', { paths: ['/shop.sql'] });
+  await changes.storeDueData('lab', 'new', { paths: ['/more.sql'] });
   await changes.store('lab', { title: 'Other', containers: ['a'], rest: { do: 'load-data' } });
-  expect(await findTitle('/shop.sql')).toBe('Other');
+  expect(await findTitle('old')).toBe('Other');
   await changes.remove('lab');
-  expect([await findTitle('/shop.sql'), await findTitle('/other.sql')]).toEqual(['Load shop.sql into lab', undefined]);
+  await changes.removeDueData('lab', 'new');
+  expect([await findTitle('old'), await findTitle('new')]).toEqual(['Load shop.sql into lab', undefined]);
   await changes.removeDueData('lab');
-  expect(await findTitle('/shop.sql')).toBeUndefined();
+  expect(await findTitle('old')).toBeUndefined();
 });

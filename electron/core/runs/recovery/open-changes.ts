@@ -1,10 +1,11 @@
 import { basename, join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import { formatInputNames } from '../../../../shared/model/data.ts';
+import { omitKeys } from '../../../../shared/omit-keys.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
+import { readLabId } from '../../../engines/lab-id.ts';
 import { createLabRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';
 import { readLabelledRequest } from '../../steps/labelled-request.ts';
 import { layerInput } from '../../../../shared/model/layer.ts';
@@ -111,6 +112,8 @@ const dueDataSchema = v.object({
 /** The files that a deploy has yet to load. */
 export type DueData = v.InferOutput<typeof dueDataSchema>;
 
+type LabObjects = Pick<FoundResources, 'nodes' | 'networks'>;
+
 /** Lists the sorted ids of a lab's containers. */
 export const listContainerIds = (
   { nodes }: Pick<FoundResources, 'nodes'>,
@@ -150,7 +153,8 @@ function appliesTo(change: OpenChange, { nodes: allNodes }: Pick<FoundResources,
  */
 export class OpenChanges {
   readonly #records: LabRecords<OpenChange>;
-  readonly #dueData: LabRecords<DueData>;
+  /** By lab id, because a snapshot can bring an earlier lab of the same name back. */
+  readonly #dueData: LabRecords<Readonly<Record<string, DueData>>>;
 
   /** @param stateFolder the user's state folder */
   constructor(stateFolder: string) {
@@ -168,13 +172,10 @@ export class OpenChanges {
    * Returns the record of a lab if it applies, which means that the change must be completed. Otherwise returns null.
    * @param findNodes is called only if there is a record
    */
-  async findApplicable(
-    lab: string,
-    findNodes: () => Promise<Pick<FoundResources, 'nodes'>>,
-  ): Promise<OpenChange | null> {
+  async findApplicable(lab: string, findNodes: () => Promise<LabObjects>): Promise<OpenChange | null> {
     const change = await this.readStored(lab);
     if (change !== null && appliesTo(change, await findNodes())) return change;
-    const dueData = await this.findDueData(lab, async () => (await findNodes()).nodes);
+    const dueData = await this.findDueData(lab, findNodes);
     if (dueData === null) return null;
     const title = `Load ${formatInputNames(dueData.paths.map((path) => basename(path)))} into ${lab}`;
     return { title, containers: [], rest: { do: 'load-initial-data' } };
@@ -189,29 +190,32 @@ export class OpenChanges {
   /**
    * Returns the files that the deploy of a lab has yet to load, or null. The labels alone never count, since somebody
    * else's lab could name any file of this computer.
-   * @param findObjects returns the lab's nodes or networks, and is called only if there is a record
+   * @param findObjects is called only if there is a record
    */
-  async findDueData(
-    lab: string,
-    findObjects: () => Promise<readonly Pick<FoundNode, 'id' | 'labels'>[]>,
-  ): Promise<DueData | null> {
-    const [change, stored] = await Promise.all([this.readStored(lab), this.#dueData.read(lab)]);
-    const parsed = v.safeParse(dueDataSchema, stored);
+  async findDueData(lab: string, findObjects: () => Promise<LabObjects>): Promise<DueData | null> {
+    const [change, dueDataByLabId] = await Promise.all([this.readStored(lab), this.#readDueData(lab)]);
     const releasedRecord = change?.rest.do === 'load-initial-data' ? change : null;
-    if (!parsed.success && releasedRecord === null) return null;
+    if (Object.keys(dueDataByLabId).length === 0 && releasedRecord === null) return null;
     const objects = await findObjects();
-    const { data: paths = [] } = readLabelledRequest(objects);
-    if (parsed.success) return isDeepStrictEqual(parsed.output.paths, paths) ? parsed.output : null;
-    return objects.some(({ id }) => releasedRecord?.containers.includes(id)) ? { paths } : null;
+    if (releasedRecord !== null && appliesTo(releasedRecord, objects))
+      return { paths: readLabelledRequest(objects.nodes).data ?? [] };
+    return new Map(Object.entries(dueDataByLabId)).get(readLabId(objects) ?? '') ?? null;
   }
 
   /** @throws Error of the file system */
-  storeDueData(lab: string, dueData: DueData): Promise<void> {
-    return this.#dueData.write(lab, dueData);
+  async storeDueData(lab: string, labId: string, dueData: DueData): Promise<void> {
+    await this.#dueData.write(lab, { ...(await this.#readDueData(lab)), [labId]: dueData });
   }
 
-  removeDueData(lab: string): Promise<void> {
-    return this.#dueData.remove(lab);
+  /** @param labId if omitted, the records of all labs of this name are removed */
+  async removeDueData(lab: string, labId?: string | null): Promise<void> {
+    const others = labId === undefined ? {} : omitKeys(await this.#readDueData(lab), labId ?? '');
+    await (Object.keys(others).length === 0 ? this.#dueData.remove(lab) : this.#dueData.write(lab, others));
+  }
+
+  async #readDueData(lab: string): Promise<Readonly<Record<string, DueData>>> {
+    const parsed = v.safeParse(v.record(v.string(), dueDataSchema), await this.#dueData.read(lab));
+    return parsed.success ? parsed.output : {};
   }
 
   /**
