@@ -150,9 +150,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
         // Discard the capture and the Keep writing state of any earlier lab with this name.
         await captures.discard(startedRun.lab);
         deps.keepWriting.clearView(startedRun.lab);
-        // The deploy is already running, so a failure to write the walkthrough's progress file is only a warning.
-        const warning = await walkthroughs.handleLabDeployed(startedRun.lab);
-        return warning === null ? startedRun : { ...startedRun, warning };
+        return startedRun;
       },
       'file.check': async ({ content, fileName, path }) => {
         const text = decodeUserFile(Buffer.from(content, 'base64'), fileName);

@@ -20,6 +20,7 @@ import type { InventoryScope } from '../core/labs/inventory.ts';
 import { recordBaselines } from '../core/evidence/changes/record-baseline.ts';
 import { NodeWorkStore } from '../core/labs/node-work-store.ts';
 import { buildOtherProcessWarning } from '../core/labs/status/excuses/node-work.ts';
+import { LabBinding } from '../core/labs/lab-binding.ts';
 import { Labs } from '../core/labs/labs.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
@@ -110,6 +111,8 @@ export interface Workbench {
   readonly applications: Applications;
   /** The records of running trials, for a recipe test, which creates its labs through RPC calls. */
   readonly openTrials: OpenTrials;
+  /** Whether a run of this workbench has created or changed the lab with this id. */
+  readonly hasRunIn: (labId: string) => boolean;
   /** Runs a background job in this process. @throws LabError */
   runJob(job: JobName, lab: string): Promise<void>;
   /** The work that closing the workbench would interrupt. */
@@ -274,7 +277,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       return targets.checkAll().then(() => challenges.waitForWarning(lab, shutdown.signal));
     if (job === 'guard-challenge-check')
       return targets.checkAll().then(() => challenges.guardLossTest(lab, shutdown.signal));
-    const connectToLab = () => targets.checkAll().then(() => runs.getLabDeps(lab));
+    const binding = new LabBinding(lab);
+    const connectToLab = () => targets.checkAll().then(() => runs.getLabDeps(lab, binding));
     return guardTimedLinks(
       connectToLab,
       lab,
@@ -371,6 +375,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     openCapture: openLabCapture,
     applications,
     openTrials,
+    hasRunIn: (labId) => runs.hasRunIn(labId),
     runJob,
     work,
     rollBack,

@@ -39,6 +39,8 @@ export interface CliContext {
   readonly history: Pick<CommandHistory, 'store'>;
   /** The backend's recipe catalogue, for parsing the user's files. */
   readonly recipes: Catalogue;
+  /** Ties each lab's name to the lab that has it now, so that the answer to a question cannot apply to a later one. */
+  readonly bindExistingLabs?: () => Promise<void>;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   /** The stream for progress, notes and errors. Only results go to stdout. */
@@ -161,5 +163,7 @@ export { canPrompt };
 
 /** Asks a yes-or-no question. A script without a terminal cannot answer, and means what it says, so that is a yes. */
 export async function askYesOrNo(cli: CliContext, question: string): Promise<boolean> {
-  return !canPrompt(cli) || /^y(es)?$/i.test((await askInTerminal(cli, `${question} [y/N] `)).trim());
+  if (!canPrompt(cli)) return true;
+  await cli.bindExistingLabs?.();
+  return /^y(es)?$/i.test((await askInTerminal(cli, `${question} [y/N] `)).trim());
 }

@@ -7,9 +7,14 @@ import { labelKeys } from './labels.ts';
 // networks, which come first, go last, and stay when nodes are added, replaced or restored. Snapshots save it.
 
 const derivedIdPrefix = 'network-';
+const temporaryIdPrefix = 'temporary-';
 
-/** Creates the id of a new lab. */
-export const createLabId = (): string => randomUUID();
+/** Creates the id of a new lab. @param isTemporary whether a later process may remove the lab if it is abandoned */
+export const createLabId = (isTemporary = false): string => `${isTemporary ? temporaryIdPrefix : ''}${randomUUID()}`;
+
+/** Whether a lab with the name of a temporary lab is one. Earlier releases said so only by the name. */
+export const mayBeTemporaryLab = (id: string | null): boolean =>
+  id === null || id.startsWith(temporaryIdPrefix) || id.startsWith(derivedIdPrefix);
 
 /** Creates an id for a lab of an earlier release that is restored, so that its records without an id stay its own. */
 export const createRestoredLabId = (): string => `${derivedIdPrefix}${randomUUID()}`;

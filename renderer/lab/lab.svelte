@@ -4,6 +4,7 @@
   import type { BackendClient } from '../../shared/rpc/client.ts';
   import { isChangedByOtherProcess } from '../../shared/verdict/other-process.ts';
   import ChallengePane from '../challenge/pane.svelte';
+  import { setDialogLab } from '../lib/dialog-lab.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Results from '../results/results.svelte';
   import ActionRun from '../run/action-run.svelte';
@@ -72,6 +73,7 @@
   const shell = getShell();
   const lab = untrack(() => new LabState(client, labName, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
+  setDialogLab(shell, () => lab.name);
   const services = new LabScreenServices(shell, lab);
   const { dock, actions, drills, tests, nodeTasks, menus, keys, walkthrough, recording, challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);

@@ -22,8 +22,7 @@ export class LabTasks {
    * @throws LabError the errors of `lab.deploy`
    */
   async deploy(request: RequestInput): Promise<string> {
-    const { lab, runId, warning } = await this.shell.callWithRecipeApproval('lab.deploy', request);
-    if (warning !== undefined) this.shell.toasts.show({ mark: 'warn', title: warning });
+    const { lab, runId } = await this.shell.callWithRecipeApproval('lab.deploy', request);
     this.shell.followRun(lab, runId);
     this.shell.router.go({ page: 'lab', lab });
     return lab;
@@ -75,6 +74,7 @@ export class LabTasks {
 function buildStopQuestion(lab: string, summary: LabSummary | undefined): ConfirmationQuestion {
   const activeNodes = (summary?.nodes ?? []).filter(({ state }) => state === 'running' || state === 'paused');
   return {
+    lab,
     title: words.confirmations.stopAllQuestion(lab),
     lead: words.confirmations.stopAllLead,
     ...(activeNodes.length === 0
@@ -109,6 +109,7 @@ async function buildDestroyQuestion(shell: Shell, lab: string): Promise<Confirma
       : [[words.confirmations.terminals, words.confirmations.openTerminals(openTerminalCount)] as const]),
   ];
   return {
+    lab,
     title: words.confirmations.destroyQuestion(lab),
     lead:
       foreignOwner === null ? words.confirmations.destroyLead : words.confirmations.destroyForeignLabLead(foreignOwner),

@@ -5,6 +5,8 @@ type AffectedObjects = readonly (readonly [kind: string, names: string])[];
 export interface ConfirmationQuestion {
   /** The question, including the name of its subject, e.g. `Destroy microovn-1?`. */
   readonly title: string;
+  /** The lab that the answer applies to. By default, it is that of the page. */
+  readonly lab?: string;
   /** The explanation below the question. */
   readonly lead?: string;
   readonly affectedObjects?: AffectedObjects;

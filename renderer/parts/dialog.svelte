@@ -1,6 +1,7 @@
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { untrack, type Snippet } from 'svelte';
   import { Dialog } from 'bits-ui';
+  import { getDialogLab } from '../lib/dialog-lab.ts';
   import { isComposing } from '../lib/key-press.ts';
   import RichText from './rich-text.svelte';
 
@@ -30,6 +31,20 @@
     children,
     actions,
   }: Props = $props();
+
+  const dialogLab = getDialogLab();
+  const lab = $derived(open ? dialogLab?.find() : undefined);
+  let previousLab: typeof lab;
+  $effect(() => {
+    const before = previousLab;
+    previousLab = lab;
+    if (before?.labId === undefined || before.name !== lab?.name || before.labId === lab.labId) return;
+    untrack(() => {
+      open = false;
+      onClose?.();
+      dialogLab?.announceClosing(before.name);
+    });
+  });
 
   function autoFocus(event: Event): void {
     const target = getInitialFocus?.();

@@ -1,4 +1,6 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
+  import { setDialogLab } from '../lib/dialog-lab.ts';
   import { isPrintableKey } from '../lib/key-press.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
@@ -14,6 +16,13 @@
    */
   const shell = getShell();
   const question = $derived(shell.questions.currentQuestion);
+  const questionLab = $derived.by(() => {
+    if (question === null) return undefined;
+    // A question stays about the page on which it was asked.
+    const route = untrack(() => shell.router.route);
+    return question.lab ?? (route.page === 'lab' ? route.lab : undefined);
+  });
+  setDialogLab(shell, () => questionLab);
   let cancelButton = $state<HTMLButtonElement | null>(null);
   /**
    * The question for which the checkbox is checked. Storing the question instead of a flag makes the next one begin

@@ -9,11 +9,13 @@
   import ForwardDialog from '../forwards/forward-dialog.svelte';
   import ApplyDialog from '../lab-files/apply-dialog.svelte';
   import SaveLabFileDialog from '../lab-files/save-dialog.svelte';
+  import { setDialogLab } from '../lib/dialog-lab.ts';
   import { getShell } from '../lib/shell.svelte.ts';
 
   // Mounts the dialog that `shell.labDialogs` asks for, and follows the backend's list of open forwards.
   const shell = getShell();
   const { labDialogs } = shell;
+  setDialogLab(shell, () => labDialogs.current?.lab);
 
   $effect(() => shell.client.subscribe('forwards', {}, (forwards) => (labDialogs.forwards = forwards)));
 </script>

@@ -57,7 +57,7 @@ export class SnapshotTasks {
     const existingLab = stores.lab(lab);
     if (
       existingLab !== undefined &&
-      !(await questions.confirm(buildRestoreSnapshotQuestion(snapshot, existingLab, Date.now())))
+      !(await questions.confirm({ ...buildRestoreSnapshotQuestion(snapshot, existingLab, Date.now()), lab }))
     )
       return false;
     const started = await this.shell.awaitOrShowError(
@@ -81,7 +81,8 @@ export class SnapshotTasks {
   async remove(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
     const { client, questions, stores } = this.shell;
-    if (!(await questions.confirm(buildRemoveSnapshotQuestion(snapshot, stores.lab(lab) !== undefined)))) return false;
+    const question = buildRemoveSnapshotQuestion(snapshot, stores.lab(lab) !== undefined);
+    if (!(await questions.confirm({ ...question, lab }))) return false;
     const removing = client.call('snapshot.remove', { lab, name }).then(() => true);
     return (await this.shell.awaitOrShowError(removing)) === true;
   }

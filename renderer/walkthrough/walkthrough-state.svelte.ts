@@ -6,7 +6,13 @@ import { buildKeystrokes } from '../../shared/walkthrough/terminal-keys.ts';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { findRemedySecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';
 import { RemedyRunner } from '../lib/remedies.ts';
-import type { CommandBlock, LabAction, PointerTarget, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+import {
+  listReplacementLabs,
+  type CommandBlock,
+  type LabAction,
+  type PointerTarget,
+  type WalkthroughCard,
+} from '../../shared/walkthrough/walkthrough.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { isDisruptiveAction } from '../lab/breaking/forecast.ts';
 import { buildFaultConfirmation } from '../lab/breaking/fault-confirmation.ts';
@@ -300,18 +306,22 @@ export class WalkthroughState {
     const targetStep = view?.steps[stepIndex];
     if (view === null || targetStep === undefined) return;
     const isCurrentStep = stepIndex === view.at;
-    // A lab that was never deployed has nothing to lose.
-    const agreed =
-      view.hasDeployFailed ??
-      (await this.shell.questions.confirm({
-        title: isCurrentStep ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(stepIndex + 1),
-        lead: (targetStep.hasSnapshot ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadWithReplay)(
-          targetStep.title,
-        ),
-        cancelTitle: words.common.cancel,
-        confirmTitle: walkthroughWords.jumpConfirmButton,
-        isDangerous: true,
-      }));
+    const { stores } = this.shell;
+    // Only a deploy that has left no lab has nothing to lose. The user may have worked in a half-made one.
+    const hasNoLab = view.hasDeployFailed === true && stores.labs !== null && stores.lab(this.lab.name) === undefined;
+    const restoreQuestion = {
+      title: isCurrentStep ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(stepIndex + 1),
+      lead: (targetStep.hasSnapshot ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadWithReplay)(
+        targetStep.title,
+      ),
+      cancelTitle: words.common.cancel,
+      confirmTitle: walkthroughWords.jumpConfirmButton,
+      isDangerous: true,
+    };
+    const question = targetStep.jumpDeploysLab
+      ? this.#buildRedeployQuestion(walkthroughWords.jumpLeadWithDeploy(targetStep.title))
+      : restoreQuestion;
+    const agreed = hasNoLab || (await this.shell.questions.confirm(question));
     // Ignore a failure here, because the pane shows the error.
     if (agreed)
       await this.shell
@@ -319,8 +329,25 @@ export class WalkthroughState {
         .catch(() => undefined);
   }
 
-  /** Has Quorate perform the current step ("Do it for me"). */
+  /** Builds the confirmation for destroying the lab and deploying a new one. @param reason a sentence that says why */
+  #buildRedeployQuestion(reason: string): ConfirmationQuestion {
+    return {
+      title: walkthroughWords.redeployTitle(this.lab.name),
+      lead: `${reason} ${walkthroughWords.redeployLoss(this.lab.name)}`,
+      cancelTitle: words.common.cancel,
+      confirmTitle: walkthroughWords.redeployConfirmButton,
+      isDangerous: true,
+    };
+  }
+
+  /** Has Quorate perform the current step ("Do it for me"), after confirmation if that replaces the lab. */
   async runStepCommands(): Promise<void> {
+    const deploysLab = this.#view !== null && listReplacementLabs(this.#view.step).length > 0;
+    if (
+      deploysLab &&
+      !(await this.shell.questions.confirm(this.#buildRedeployQuestion(walkthroughWords.stepDeploysLab)))
+    )
+      return;
     this.lab.pastViews.returnToLive();
     // Ignore a failure here, because the pane shows the error.
     await this.shell.callWithNeedConsent('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);

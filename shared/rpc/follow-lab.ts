@@ -18,19 +18,25 @@ export function followLab(
   let isFollowing = true;
   let unsubscribeFromLab = () => {};
   let unsubscribeFromLabList = () => {};
+  let followedId: string | undefined;
+  const passView = (view: LabView) => {
+    followedId = view.labId ?? followedId;
+    onView(view);
+  };
   const watch = () => {
-    unsubscribeFromLab = client.subscribe('lab', { lab, ...options }, onView, (error) => {
+    unsubscribeFromLab = client.subscribe('lab', { lab, ...options }, passView, (error) => {
       onEnd(error);
       if (isFollowing) waitForRedeploy();
     });
   };
   const waitForRedeploy = () => {
     // The list of labs can still contain the destroyed lab. So the name only counts as a new lab after it has been
-    // absent once.
+    // absent once, or with another id.
     let hasBeenAbsent = false;
     unsubscribeFromLabList = client.subscribe('labs', {}, (labs) => {
-      if (!labs.some(({ name }) => name === lab)) hasBeenAbsent = true;
-      else if (hasBeenAbsent) {
+      const listed = labs.find(({ name }) => name === lab);
+      if (listed === undefined) hasBeenAbsent = true;
+      else if (hasBeenAbsent || (followedId !== undefined && (listed.labId ?? followedId) !== followedId)) {
         unsubscribeFromLabList();
         watch();
       }

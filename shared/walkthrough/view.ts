@@ -121,4 +121,6 @@ export interface StepProgress {
    * earlier steps first.
    */
   readonly hasSnapshot: boolean;
+  /** Set if a jump to the step destroys the lab with its snapshots, and deploys a new one. */
+  readonly jumpDeploysLab?: true;
 }

@@ -50,13 +50,11 @@ export async function startDeploy(
   givenOptions: DeployOptions,
 ): Promise<{ readonly runId: string; readonly lab: string }> {
   const options = await approveTypedInput(cli, deployInput, givenOptions);
-  const { runId, lab, warning } = await withErrorLocation(deployInput, () =>
+  return withErrorLocation(deployInput, () =>
     withApproval(cli, options, () => cli.client.call('lab.deploy', deployInput.input)).catch((error: unknown) =>
       Promise.reject(withReplaceHint(error, target)),
     ),
   );
-  if (warning !== undefined) printNote(cli, `warning: ${warning}`);
-  return { runId, lab };
 }
 
 /** Approves what the user has named on the command line, and returns the options with the privileges that they typed. */

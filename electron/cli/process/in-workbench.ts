@@ -6,6 +6,7 @@ import { serveClient } from '../../lib/rpc/rpc-server.ts';
 import { createWorkbench } from '../../backend/workbench.ts';
 import type { CliContext } from '../cli.ts';
 import * as verbs from '../verbs.ts';
+import { bindLabs } from './bind-labs.ts';
 
 /**
  * Runs a command against a backend (the workbench) that is created in this process and closed afterwards. The command
@@ -24,23 +25,21 @@ export async function runWithWorkbench<T>(
   const { stdin, stdout, stderr } = process;
   const { engine, history, recipes, openCapture, applications, openTrials } = workbench;
   try {
-    return await command(
-      {
-        ...baseContext,
-        client,
-        directClient: createDirectClient(() => workbench.handlers),
-        engine,
-        history,
-        recipes,
-        openCapture,
-        applications,
-        openTrials,
-        stdin,
-        stdout,
-        stderr,
-      },
-      verbs,
-    );
+    const cli: CliContext = {
+      ...baseContext,
+      client,
+      directClient: createDirectClient(() => workbench.handlers),
+      engine,
+      history,
+      recipes,
+      openCapture,
+      applications,
+      openTrials,
+      stdin,
+      stdout,
+      stderr,
+    };
+    return await command(bindLabs(cli, workbench.hasRunIn), verbs);
   } finally {
     client.close();
     await workbench.close();

@@ -1,5 +1,6 @@
 import { toWireError } from '../../../shared/errors.ts';
 import { cleanUpIfAbandoned } from '../../core/labs/reserved-names.ts';
+import { mayBeTemporaryLab, readLabId } from '../../engines/lab-id.ts';
 import { removeAbandonedClients } from '../../features/applications/client-node.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
 import { printNote, type CliContext } from '../cli.ts';
@@ -17,9 +18,10 @@ export async function removeAbandonedRuns(cli: CliContext): Promise<void> {
     );
   const labs = [...new Set((await cli.engine.networks.list()).map(({ lab }) => lab))];
   for (const lab of labs)
-    await cleanUpIfAbandoned('run', lab, () => {
+    await cleanUpIfAbandoned('run', lab, async () => {
+      if (!mayBeTemporaryLab(readLabId(await cli.engine.list(lab)))) return;
       printNote(cli, `Removing the lab ${lab}, which an earlier run has left.`);
-      return attempt(`${lab} was not removed`, () => destroyTemporaryLab(cli, lab));
+      await attempt(`${lab} was not removed`, () => destroyTemporaryLab(cli, lab));
     });
   for (const { clients } of new Set(await Promise.all(labs.map((lab) => cli.engine.getForLab(lab)))))
     await attempt('A client of an earlier run was not removed', async () =>

@@ -14,9 +14,11 @@ export class LabBinding {
   /** More than one id only if the work has itself replaced its lab. */
   readonly #ownIds = new Set<string>();
 
+  /** @param isOwnLab recognises further labs that the work has created */
   constructor(
     readonly lab: string,
     id: string | null = null,
+    private readonly isOwnLab: (id: string) => boolean = () => false,
   ) {
     if (id !== null) this.adopt(id);
   }
@@ -33,7 +35,7 @@ export class LabBinding {
 
   /** Whether the binding has a lab, and `foundId` is the id of another one. */
   isOther(foundId: string | null | undefined): boolean {
-    return this.#id !== null && typeof foundId === 'string' && !this.#ownIds.has(foundId);
+    return this.#id !== null && typeof foundId === 'string' && !this.#ownIds.has(foundId) && !this.isOwnLab(foundId);
   }
 
   /**
@@ -69,19 +71,9 @@ export const withOverrides = <Service extends object>(service: Service, override
     },
   }) as Service;
 
-/** Returns an engine whose listing of the bound lab is checked. Calls by a node's id are then safe too. */
-export const bindListing = <Lister extends Pick<Engine, 'list'>>(engine: Lister, binding: LabBinding): Lister =>
-  withOverrides<Pick<Engine, 'list'>>(engine, {
-    list: async (lab) => {
-      const resources = await engine.list(lab);
-      if (lab === binding.lab) binding.check(readLabId(resources));
-      return resources;
-    },
-  }) as Lister;
-
 /**
- * Like {@link bindListing}, but also checks before each change that finds its object by name, and labels the networks
- * that it creates with the lab's id.
+ * Returns an engine that checks each listing of the bound lab, which makes calls by a node's id safe too. It also checks
+ * before each change that finds its object by name, and labels the networks that it creates with the lab's id.
  * @param newLabId the id for a lab that is created from nothing. By default, it keeps the binding's
  */
 export function bindEngine(engine: Engine, binding: LabBinding, newLabId?: string): Engine {
@@ -103,7 +95,12 @@ export function bindEngine(engine: Engine, binding: LabBinding, newLabId?: strin
     const guardedMethods = Object.fromEntries(methods.map((method) => [method, guard(method)]));
     return withOverrides(service, guardedMethods as Partial<Service>);
   };
-  return withOverrides(bindListing(engine, binding), {
+  return withOverrides(engine, {
+    list: async (lab) => {
+      const resources = await engine.list(lab);
+      if (lab === binding.lab) binding.check(readLabId(resources));
+      return resources;
+    },
     networks: withOverrides(verifyBefore(engine.networks, 'remove'), {
       create: async (spec, signal) => {
         const currentId = await verify();

@@ -11,6 +11,7 @@ import { showNodeWork } from './status/excuses/node-work.ts';
 import { NodeExitTracker } from './node-exit-tracker.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
+import { readLabId } from '../../engines/lab-id.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { buildKnownLinks, withTimeoutFactor } from './found-links.ts';
 import { EngineInventory, type InventoryScope } from './inventory.ts';
@@ -65,6 +66,8 @@ export class Labs {
   readonly #recorder: FlightRecorder;
   readonly #inventory: EngineInventory;
   readonly #watches = new Map<string, LabWatch>();
+  /** The id of each lab in its latest listing. */
+  readonly #labIds = new Map<string, string>();
   readonly #listListeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
@@ -326,9 +329,16 @@ export class Labs {
 
   /**
    * Passes a lab's new listing to its watch. If the lab is gone, ends the watch instead, unless a run is in progress,
-   * which may be about to create the lab.
+   * which may be about to create the lab. The same goes for a lab whose name another has taken between two listings.
    */
   #handleListing(lab: string, resources: FoundResources): void {
+    const [previousId, id] = [this.#labIds.get(lab), readLabId(resources)];
+    if (id === null) this.#labIds.delete(lab);
+    else this.#labIds.set(lab, id);
+    if (previousId !== undefined && id !== null && id !== previousId && this.#watches.get(lab)?.runId === null) {
+      this.#handleListing(lab, { nodes: [], networks: [], listingErrors: [] });
+      this.#labIds.set(lab, id);
+    }
     this.#recorder.recordListing(lab, resources);
     const isGone = resources.nodes.length + resources.networks.length === 0 && resources.listingErrors.length === 0;
     const watch = this.#watches.get(lab);

@@ -34,11 +34,18 @@ function getOwnerCode(kind: ReservedNameKind): string {
 /** How long to wait for the lock of a process that is just ending. */
 const lockTimeoutMs = 50;
 
+const ownNames = new Set<string>();
+
+/** Whether this process has reserved a lab's name, or the name from which it was derived by adding a number. */
+export const isReservedLabName = (lab: string): boolean => ownNames.has(lab) || ownNames.has(lab.replace(/-\d+$/, ''));
+
 /** Reserves a new name for this process. */
 export async function reserveName(kind: ReservedNameKind): Promise<ReservedName> {
   const name = `${kind}-${getOwnerCode(kind)}${randomBytes(2).toString('hex')}`;
   const release = await takeProcessLock(name, lockTimeoutMs);
-  return release === null ? reserveName(kind) : { name, release };
+  if (release === null) return reserveName(kind);
+  ownNames.add(name);
+  return { name, release };
 }
 
 /** Runs `cleanUp` if the name has this process's owner code, and no process holds it any more. */

@@ -5,6 +5,7 @@ import { formatTakeSnapshotTitle, type Snapshot } from '../../../shared/model/sn
 import type { Engine } from '../../engines/engine.ts';
 import { readRequestOrGuess } from '../labs/lab-view.ts';
 import { listMembersWithoutContainer } from '../labs/members-without-container.ts';
+import { isReservedLabName } from '../labs/reserved-names.ts';
 import { readRequest } from '../requests/request.ts';
 import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import {
@@ -133,10 +134,12 @@ export class Runs extends LiveRuns {
     const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
     const preparePlan: PreparePlan = async (planner, deps) => {
+      // An earlier lab of this name may have been removed without Quorate.
+      await this.#removeOpenRecords(lab);
       const plan = withInitialData(deps, await planner.deploy(request), request);
       return oldEngine === undefined ? plan : withOldLabRemoval(deps, plan, oldEngine, () => deps.onDestroyed?.(lab));
     };
-    const labId = createLabId();
+    const labId = createLabId(isReservedLabName(lab));
     const runId = await this.startRun(lab, preparePlan, { engine: this.#chooseEngine(request), newLabId: labId });
     return { runId, lab, labId };
   }
@@ -305,8 +308,7 @@ export class Runs extends LiveRuns {
   /** Removes everything that carries the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     const cleanUpAfterDestroy = async () => {
-      await this.deps.trials?.afterDestroy(lab);
-      await this.deps.openChanges?.remove(lab);
+      await this.#removeOpenRecords(lab);
       // A lab that is set aside can come back, and then needs its files.
       const snapshots = keepSnapshots ? await this.deps.engine.snapshots.list(lab) : [];
       if (findSetAsideSnapshot(snapshots) === undefined) await this.deps.onDestroyed?.(lab);
@@ -448,6 +450,12 @@ export class Runs extends LiveRuns {
    */
   #parseRequest(input: RequestInput, takenNames: readonly string[]): LabRequest {
     return readRequest(input, { recipes: this.deps.recipes, takenNames: [...takenNames, ...this.listBusyLabs()] });
+  }
+
+  /** Removes the records of a lab's unfinished trials and changes, from which `quorate finish` would act. */
+  async #removeOpenRecords(lab: string): Promise<void> {
+    await this.deps.trials?.afterDestroy(lab);
+    await this.deps.openChanges?.remove(lab);
   }
 
   #chooseEngine(request: LabRequest): Promise<Engine> {

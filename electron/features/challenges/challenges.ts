@@ -6,7 +6,9 @@ import {
   type ChallengeView,
 } from '../../../shared/model/challenge.ts';
 import type { StoredIncident } from '../../../shared/model/incident.ts';
+import type { StartedDeploy } from '../../../shared/rpc/calls/lab-calls.ts';
 import type { Engines } from '../../engines/engine.ts';
+import { isOfEarlierLab, readLabId } from '../../engines/lab-id.ts';
 import { thisProcess } from '../../lib/process-liveness.ts';
 import type { RecipeStore } from '../../core/recipe-folders/recipe-store.ts';
 import { getLabRecipe } from '../../core/recipes/catalogue.ts';
@@ -26,7 +28,7 @@ import { LossTests } from './loss-tests.ts';
 import { chooseNextChallenge, countChallenges, type RecipeChallenges } from './progress.ts';
 import { chooseChallenge, getTaskKey, listChallengeTasks, type ChallengeTask } from './choose.ts';
 import { refreshRepairHints, awaitWarningHints } from './later-hints.ts';
-import { addTypedCommands, type ChallengeRecord } from './record.ts';
+import { addTypedCommands, bindToChallenge, type ChallengeRecord } from './record.ts';
 import { stageChallenge } from './stage.ts';
 import { ChallengeStore, createChallengeNotReadyError } from './store.ts';
 import { findChallengeRecipe, type ChallengeRecipe } from './challenge-recipe.ts';
@@ -51,8 +53,6 @@ export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' 
   /** Called when the set-up of a challenge begins. The function that it returns is called when the set-up has ended. */
   readonly onSetUp?: (lab: string) => () => void;
 }
-
-type StartedChallenge = { readonly lab: string; readonly runId: string };
 
 /**
  * The service for challenges: labs with a hidden trouble that a learner has to find and repair. A challenge's record is
@@ -112,11 +112,7 @@ export class Challenges {
    * Starts a challenge: begins the deploy, and stages the trouble in the background afterwards.
    * @throws LabError 'input/*' | 'engine/*' before anything is created
    */
-  async start({
-    level: requestedLevel,
-    seed: requestedSeed,
-    ...deployInput
-  }: ChallengeInput): Promise<StartedChallenge> {
+  async start({ level: requestedLevel, seed: requestedSeed, ...deployInput }: ChallengeInput): Promise<StartedDeploy> {
     const { client, recipes, records, results } = this.dependencies;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const labRecipe = getLabRecipe(recipes, { recipe, recipeVersion });
@@ -134,12 +130,14 @@ export class Challenges {
     const [chosenTask] = tasks;
     const [firstTrouble] = chosenTask;
     const { nodes, settings } = firstTrouble;
-    const { lab, runId } = await client.call('lab.deploy', {
+    const startedDeploy = await client.call('lab.deploy', {
       ...deployInput,
       ...getLabSizeAndSettings(challengeRecipe.recipeUnderTest, nodes, settings),
     });
+    const { lab, labId } = startedDeploy;
     await records.add({
       lab,
+      labId,
       recipe,
       recipeVersion,
       on: deployInput.on,
@@ -158,23 +156,23 @@ export class Challenges {
       typed: [],
     });
     const endSetUp = this.dependencies.onSetUp?.(lab);
-    const pendingSetUp = this.#stageAfterDeploy(challengeRecipe, { lab, runId }, tasks)
+    const pendingSetUp = this.#stageAfterDeploy(challengeRecipe, startedDeploy, tasks)
       .catch((error: unknown) => results.reportStoreFailure(error))
       .finally(() => {
         this.#pendingSetUps.delete(pendingSetUp);
         endSetUp?.();
       });
     this.#pendingSetUps.add(pendingSetUp);
-    return { lab, runId };
+    return startedDeploy;
   }
 
   /**
    * Replaces the lab with a new one that has the same challenge.
    * @throws LabError 'input/*' | 'engine/*' | 'lab/busy'
    */
-  async restart(lab: string, signal: AbortSignal): Promise<StartedChallenge> {
-    const { client, engine } = this.dependencies;
+  async restart(lab: string, signal: AbortSignal): Promise<StartedDeploy> {
     const record = this.#store.require(lab);
+    const { client, engine } = bindToChallenge(this.dependencies, record);
     if (isChallengeStarting(record)) throw createChallengeNotReadyError(record);
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
@@ -318,6 +316,26 @@ export class Challenges {
     await records.remove(lab);
   }
 
+  /**
+   * Forgets the challenge under a lab's name if it belongs to an earlier lab, which was removed without this state
+   * folder's knowledge. A failure to store that is reported, not thrown.
+   * @param listedId the id in the list of labs, if known. The list can lag, so the engine has to confirm a difference
+   */
+  async forgetIfReplaced(lab: string, listedId?: string): Promise<void> {
+    const { engine, results } = this.dependencies;
+    const record = this.#store.find(lab);
+    if (record === undefined || (listedId !== undefined && !isOfEarlierLab(record.labId, listedId))) return;
+    // If the engine does not respond, the challenge stays, and the caller's own request reports that.
+    const currentId = await engine.list(lab).then(readLabId, () => null);
+    if (isOfEarlierLab(record.labId, currentId))
+      await this.#leaveIfStored(record).catch((error: unknown) => results.reportStoreFailure(error));
+  }
+
+  /** Like {@link leave}, unless the challenge of a later lab has replaced this record. */
+  async #leaveIfStored({ lab, labId }: ChallengeRecord): Promise<void> {
+    if (this.#store.find(lab)?.labId === labId) await this.leave(lab);
+  }
+
   /** Like {@link leave}, but reports a failure instead of throwing, so that it cannot stop a destroy or a deploy. */
   endChallengeWithoutThrowing(lab: string): Promise<void> {
     return this.leave(lab).catch((error: unknown) => this.dependencies.results.reportStoreFailure(error));
@@ -332,9 +350,9 @@ export class Challenges {
   }
 
   async #storeTypedCommands(lab: string): Promise<void> {
-    const { engine, history } = this.dependencies;
     const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
+    const { engine, history } = bindToChallenge(this.dependencies, record);
     const [shellCommands, { entries }] = await Promise.all([
       readCommandsTypedSince(engine, lab, record.at),
       history.read(lab),
@@ -381,7 +399,7 @@ export class Challenges {
   /** Waits for the deploy, stages the first of `tasks` that works, and records the challenge as running or failed. */
   async #stageAfterDeploy(
     challengeRecipe: ChallengeRecipe,
-    { lab, runId }: StartedChallenge,
+    { lab, runId }: StartedDeploy,
     tasks: readonly ChallengeTask[],
   ): Promise<void> {
     const { signal } = this.#closing;
@@ -394,7 +412,7 @@ export class Challenges {
       () => true,
       () => false,
     );
-    if (!isDeployed) return this.leave(lab);
+    if (!isDeployed) return this.#leaveIfStored(record);
     try {
       await updateRecord({ state: 'staging' });
       const setUp = await this.#withTestedLab(record, signal, (_, testedLab) =>
@@ -430,14 +448,11 @@ export class Challenges {
     signal: AbortSignal,
     work: (challengeRecipe: ChallengeRecipe, lab: TestedLab) => Promise<T>,
   ): Promise<T> {
-    const { engine, recipes } = this.dependencies;
+    const dependencies = bindToChallenge(this.dependencies, record);
+    const { engine, recipes } = dependencies;
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, record, await engine.list(record.lab)));
     if (challengeRecipe === null) throw new LabError('internal', `${record.recipe} has no client.`);
-    const lab = await TestedLab.open(
-      createRecipeTestBackend(challengeRecipe.file, this.dependencies),
-      record.lab,
-      signal,
-    );
+    const lab = await TestedLab.open(createRecipeTestBackend(challengeRecipe.file, dependencies), record.lab, signal);
     try {
       return await work(challengeRecipe, lab);
     } finally {

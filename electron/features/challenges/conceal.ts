@@ -17,9 +17,21 @@ import { emptyResizeForecast, type ResizeForecast } from '../../../shared/model/
 export function withChallengeConcealment(handlers: RpcHandlers, challenges: Challenges): RpcHandlers {
   return {
     ...handlers,
-    calls: { ...handlers.calls, ...wrapCalls(handlers.calls, challenges) },
+    calls: withoutEarlierChallenges({ ...handlers.calls, ...wrapCalls(handlers.calls, challenges) }, challenges),
     topics: { ...handlers.topics, ...wrapTopics(handlers.topics, challenges) },
   };
+}
+
+/** Wraps all calls, so that the challenge of an earlier lab neither conceals nor judges the lab that a call names. */
+function withoutEarlierChallenges(calls: RpcHandlers['calls'], challenges: Challenges): RpcHandlers['calls'] {
+  const wrappedCalls = Object.entries(calls).map(([name, call]) => [
+    name,
+    async (input: { readonly lab?: string }, signal: AbortSignal) => {
+      if (input.lab !== undefined) await challenges.forgetIfReplaced(input.lab);
+      return (call as (input: unknown, signal: AbortSignal) => Promise<unknown>)(input, signal);
+    },
+  ]);
+  return Object.fromEntries(wrappedCalls) as RpcHandlers['calls'];
 }
 
 /** Returns the symptom that the learner is told. Empty if there is none yet. */
@@ -151,6 +163,7 @@ function wrapTopics(topics: RpcHandlers['topics'], challenges: Challenges): Part
       };
       const onLabs = (labs: readonly LabSummary[]) => {
         latestLabs = labs;
+        for (const { name, labId } of labs) if (labId !== undefined) void challenges.forgetIfReplaced(name, labId);
         pushLabs();
       };
       const unsubscribers = [topics.labs(input, onLabs, end), challenges.onChange(pushLabs)];

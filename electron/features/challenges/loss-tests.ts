@@ -6,7 +6,7 @@ import { waitForAll } from '../../lib/wait-for-all.ts';
 import type { RecipeTestBackend } from '../trials/scripted/backend.ts';
 import type { TestedLab } from '../trials/scripted/tested-lab.ts';
 import type { Finding } from './finding.ts';
-import type { ChallengeRecord } from './record.ts';
+import { bindToChallenge, type ChallengeRecord } from './record.ts';
 import type { ChallengeStore } from './store.ts';
 
 type LossTest = NonNullable<ChallengeRecord['lossTest']>;
@@ -51,9 +51,9 @@ export class LossTests {
     const storeTest = (lossTest: LossTest) => this.store.update(record, (stored) => ({ ...stored, lossTest }));
     const loseNodes: LoseNodes = async (lost, round) => {
       const lossTest = { ...idleTest, lost };
-      const bringBack = () => this.#bringBack(record.lab, lossTest);
+      const bringBack = () => this.#bringBack(record, lossTest);
       await storeTest(lossTest);
-      await lab.applyChange(() => waitForAll(lost.map((node) => this.#act(record.lab, node, 'cut'))));
+      await lab.applyChange(() => waitForAll(lost.map((node) => this.#act(record, node, 'cut'))));
       const result = await round.whileLost();
       await lab.applyChange(bringBack);
       const hasRecovered = await lab.waitUntil(round.recoveryTimeoutMs, async () => {
@@ -101,24 +101,25 @@ export class LossTests {
   async #finish(lab: string): Promise<void> {
     const record = this.store.find(lab);
     if (record?.lossTest === undefined) return;
-    await this.#bringBack(lab, record.lossTest);
+    await this.#bringBack(record, record.lossTest);
     await this.store.update(record, (stored) => ({ ...stored, lossTest: undefined, lossTestEndedAt: Date.now() }));
   }
 
   /** Reconnects and starts nodes, as their state requires. It is idempotent. */
-  async #bringBack(lab: string, { lost, running }: LossTest): Promise<void> {
-    const { nodes } = await this.dependencies.engine.list(lab);
+  async #bringBack(record: ChallengeRecord, { lost, running }: LossTest): Promise<void> {
+    const { nodes } = await bindToChallenge(this.dependencies, record).engine.list(record.lab);
     await waitForAll(
       nodes.map(async ({ node, state, attachedNetworks }) => {
         // Reconnect before starting, because the node's servers need their addresses when they start.
-        if (lost.includes(node) && attachedNetworks.length === 0) await this.#act(lab, node, 'reconnect');
-        if (running.includes(node) && state !== 'running' && state !== 'paused') await this.#act(lab, node, 'start');
+        if (lost.includes(node) && attachedNetworks.length === 0) await this.#act(record, node, 'reconnect');
+        if (running.includes(node) && state !== 'running' && state !== 'paused') await this.#act(record, node, 'start');
       }),
     );
   }
 
-  async #act(lab: string, node: string, action: NodeAction): Promise<void> {
-    await this.dependencies.client.call('node.act', { lab, node, action, force: true });
+  async #act(record: ChallengeRecord, node: string, action: NodeAction): Promise<void> {
+    const { client } = bindToChallenge(this.dependencies, record);
+    await client.call('node.act', { lab: record.lab, node, action, force: true });
   }
 }
 

@@ -9,6 +9,8 @@ import {
   typedCommand,
   type TypedCommand,
 } from '../../../shared/model/challenge.ts';
+import { bindServices } from '../../core/labs/bind-services.ts';
+import { LabBinding } from '../../core/labs/lab-binding.ts';
 import { ResultLines } from '../../lib/state/result-lines.ts';
 
 const readonlyArrayOf = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
@@ -68,6 +70,8 @@ const processSchema = v.object({ host: v.string(), pid: v.number(), at: v.number
 
 const challengeRecordSchema = v.object({
   lab: v.string(),
+  /** Absent in the records of earlier releases. */
+  labId: v.optional(v.string()),
   at: v.number(),
   recipe: v.string(),
   recipeVersion: v.optional(v.string()),
@@ -108,6 +112,12 @@ export const openChallengeRecords = (stateFolder: string): ResultLines<Challenge
     maxCount: 200,
     keyOf: ({ lab }) => lab,
   });
+
+/** Returns services that act only on the lab of this challenge, and on no later one of its name. */
+export const bindToChallenge = <Services extends Parameters<typeof bindServices>[0]>(
+  services: Services,
+  { lab, labId }: ChallengeRecord,
+): Services => bindServices(services, new LabBinding(lab, labId));
 
 /** Limits the stored commands, so that a script that calls `quorate exec` in a loop cannot fill the file. */
 const maxTypedCommands = 500;

@@ -78,6 +78,7 @@ export class Trials {
     this.runs.refuseBusy(run.lab);
     const { repairPlan } = run;
     if (repairPlan === null) throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
+    await this.runs.requireLabOf(run);
     const { kind, lab, title } = repairPlan;
     return { runId: await this.runs.beginChange({ kind, lab, title }, () => Promise.resolve(repairPlan)) };
   }

@@ -1,6 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../../shared/walkthrough/walkthrough.ts';
+import { bindServices } from '../../core/labs/bind-services.ts';
+import { LabBinding } from '../../core/labs/lab-binding.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { LabShell } from './session/lab-shell.ts';
 import { playTask, type TaskResult } from './session/play-task.ts';
@@ -49,13 +51,14 @@ export interface RunWalkthroughOptions {
  */
 export async function runWalkthrough(
   walkthrough: Walkthrough,
-  options: RunWalkthroughOptions,
+  givenOptions: RunWalkthroughOptions,
 ): Promise<readonly StepReport[]> {
-  const { client, engine, signal, onProgress } = options;
-  const { runId, lab } = await client.call('lab.deploy', {
+  const { runId, lab, labId } = await givenOptions.client.call('lab.deploy', {
     ...walkthrough.needs,
-    ...(options.lab === undefined ? {} : { name: options.lab }),
+    ...(givenOptions.lab === undefined ? {} : { name: givenOptions.lab }),
   });
+  const options = bindServices(givenOptions, new LabBinding(lab, labId));
+  const { client, engine, signal, onProgress } = options;
   try {
     onProgress(`deploying ${lab}`);
     await waitForRun(client, runId, signal);
@@ -133,7 +136,7 @@ async function destroyLab(
     const { runId } = await client.call('lab.destroy', { lab });
     await waitForRun(client, runId, new AbortController().signal);
   } catch (error) {
-    // An unknown lab is no error: a cancelled deployment has already removed it.
+    // An unknown lab is no error: a cancelled deployment has already removed it, or another lab has its name.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
   }
 }

@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import {
@@ -7,9 +8,10 @@ import {
   type Walkthrough,
   type WalkthroughFile,
 } from '../../../shared/walkthrough/walkthrough.ts';
+import { isOfEarlierLab, readLabId } from '../../engines/lab-id.ts';
 import type { WalkthroughsDeps } from './deps.ts';
 import { enforceConfirmedRights } from './session/host-rights.ts';
-import { WalkthroughSession } from './session/session.ts';
+import { WalkthroughSession, type SessionStart } from './session/session.ts';
 import { formerWalkthroughLabs } from './storage/course.ts';
 import type { WalkthroughProgress } from './storage/progress-store.ts';
 import { migrateProgress } from './storage/shipped-progress.ts';
@@ -78,7 +80,7 @@ export class WalkthroughSessions {
    */
   open(
     walkthroughName: string,
-    lab: string,
+    { lab, labId }: Pick<SessionStart, 'lab' | 'labId'>,
     file: WalkthroughFile,
     progress: WalkthroughProgress | null,
     userConsents: readonly string[],
@@ -93,6 +95,7 @@ export class WalkthroughSessions {
       {
         name: walkthroughName,
         lab,
+        labId,
         walkthrough,
         shipped,
         progress: progress === null ? null : migrateProgress(walkthroughName, progress),
@@ -111,7 +114,7 @@ export class WalkthroughSessions {
     );
     // All sessions share one subscription to the list of labs, which the first session starts.
     this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (listedLabs) =>
-      this.#closeSessionsOfDestroyedLabs(listedLabs.map((one) => one.name)),
+      this.#closeSessionsOfDestroyedLabs(listedLabs),
     );
     this.#notify(lab, session);
     return session;
@@ -119,13 +122,23 @@ export class WalkthroughSessions {
 
   /**
    * Closes the sessions whose labs were destroyed. A busy session stays open, because a jump to another step can
-   * destroy its lab and deploy it again.
+   * destroy its lab and deploy it again. But no session stays open beside a lab that is not its own.
    */
-  #closeSessionsOfDestroyedLabs(listedLabs: readonly string[]): void {
+  #closeSessionsOfDestroyedLabs(listedLabs: readonly LabSummary[]): void {
     for (const [lab, session] of this.#sessionsByLab) {
-      if (listedLabs.includes(lab)) this.#labsOnceListed.add(lab);
+      const listed = listedLabs.find(({ name }) => name === lab);
+      if (session.binding.isOther(listed?.labId)) void this.closeIfReplaced(session);
+      else if (listed !== undefined) this.#labsOnceListed.add(lab);
       else if (this.#labsOnceListed.has(lab) && !session.isOperationRunning) this.close(lab);
     }
+  }
+
+  /** Closes a session if the engine confirms that another lab has the name of its own. The list of labs can lag. */
+  async closeIfReplaced(session: WalkthroughSession): Promise<void> {
+    const { lab, binding } = session;
+    // If the engine does not respond, the session stays, and its binding still protects the other lab.
+    const isReplaced = binding.isOther(await this.deps.engine.list(lab).then(readLabId, () => null));
+    if (isReplaced && this.#sessionsByLab.get(lab) === session) this.close(lab);
   }
 
   /**
@@ -140,8 +153,8 @@ export class WalkthroughSessions {
 
   /**
    * Returns the session of a lab, or null. After a restart of Quorate, the session is resumed from the stored progress,
-   * which includes the user's consents (`confirmed`). The lab must still suit the walkthrough, since another lab may
-   * have taken its name.
+   * which includes the user's consents (`confirmed`). The lab must be the same, and must still suit the walkthrough,
+   * whose file may have changed.
    */
   async #findOrResume(lab: string): Promise<WalkthroughSession | null> {
     const existing = this.#sessionsByLab.get(lab);
@@ -150,16 +163,26 @@ export class WalkthroughSessions {
     if (entry === undefined) return null;
     const [walkthroughName, progress] = entry;
     const file = await this.deps.fileReader.read(walkthroughName);
-    const request = await this.deps.findLabRequest(lab);
+    const [request, resources] = await Promise.all([this.deps.findLabRequest(lab), this.deps.engine.list(lab)]);
+    const labId = readLabId(resources);
     const isSuitable =
       request !== null &&
+      !isOfEarlierLab(progress.labId, labId) &&
       file.walkthrough !== null &&
       canContinueInLab(walkthroughName, file.walkthrough, request) &&
       (await findOlderImageError(this.deps.engine, lab, walkthroughName, file)) === null;
     // A concurrent call may have resumed the session in the meantime.
     const resumedMeanwhile = this.#sessionsByLab.get(lab);
     if (resumedMeanwhile !== undefined) return resumedMeanwhile;
-    return isSuitable ? this.open(walkthroughName, lab, file, progress, progress.confirmed ?? []) : null;
+    return isSuitable
+      ? this.open(
+          walkthroughName,
+          { lab, labId: labId ?? progress.labId ?? null },
+          file,
+          progress,
+          progress.confirmed ?? [],
+        )
+      : null;
   }
 
   close(lab: string): void {

@@ -6,6 +6,7 @@ import {
   type Walkthrough,
   type WalkthroughFile,
 } from '../../../shared/walkthrough/walkthrough.ts';
+import { isOfEarlierLab, readLabId } from '../../engines/lab-id.ts';
 import type { WalkthroughsDeps } from './deps.ts';
 import { listHostRightsMarks, refuseHostRights } from './session/host-rights.ts';
 import type { WalkthroughSession } from './session/session.ts';
@@ -41,13 +42,11 @@ export async function startWalkthrough(
   // The candidate is the existing lab in which the walkthrough might run. Its request is null if there is no such lab.
   const storedProgress = (await deps.progress.readAll())[name] ?? null;
   const candidateLab = requestedLab ?? storedProgress?.lab ?? null;
-  const candidateRequest = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
-  const unsuitableReason = explainUnusableLab(
-    name,
-    walkthrough,
-    candidateRequest,
-    candidateLab === storedProgress?.lab,
-  );
+  const candidateId = candidateLab === null ? null : readLabId(await deps.engine.list(candidateLab));
+  const isLabOfProgress = candidateLab === storedProgress?.lab && !isOfEarlierLab(storedProgress.labId, candidateId);
+  const isCandidateWanted = candidateLab !== null && (requestedLab !== undefined || isLabOfProgress);
+  const candidateRequest = isCandidateWanted ? await deps.findLabRequest(candidateLab) : null;
+  const unsuitableReason = explainUnusableLab(name, walkthrough, candidateRequest, isLabOfProgress);
   const canUseCandidate = unsuitableReason === null;
   if (requestedLab !== undefined && !canUseCandidate)
     throw new LabError('input/invalid', `${requestedLab} cannot be used for this walkthrough: ${unsuitableReason}.`, {
@@ -62,7 +61,7 @@ export async function startWalkthrough(
   if (allowsHostRights !== true) refuseHostRights(file, existingLab);
   const deployment = canUseCandidate ? null : await deps.client.call('lab.deploy', walkthrough.needs);
   const targetLab = deployment?.lab ?? candidateLab ?? '';
-  const resumedProgress = canUseCandidate && storedProgress?.lab === targetLab ? storedProgress : null;
+  const resumedProgress = canUseCandidate && isLabOfProgress ? storedProgress : null;
   const openSession = sessions.get(targetLab);
   // Keep a session that is already open, because a new one would lose its saved values and its work in progress. The
   // exception is an idle session of a user's file. That session is reopened, since the file can have new commands to
@@ -72,7 +71,8 @@ export async function startWalkthrough(
   if (keepsOpenSession) return { lab: targetLab, runId: null };
   // What the user has consented to: the conditions of all checks, which can run commands, and possibly host rights.
   const consents = [...listConditions(walkthrough), ...listHostRightsMarks(file, existingLab)];
-  const session = sessions.open(name, targetLab, file, resumedProgress, consents);
+  const labId = deployment?.labId ?? candidateId;
+  const session = sessions.open(name, { lab: targetLab, labId }, file, resumedProgress, consents);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
   if (resumedProgress === null) {
     session.showStep(0);
@@ -134,6 +134,7 @@ async function prepareFirstStep(
       () => false,
     );
     if (isLabKnownToBeGone) sessions.close(session.lab);
+    else await sessions.closeIfReplaced(session);
   }
 }
 

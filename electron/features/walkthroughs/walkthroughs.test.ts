@@ -203,16 +203,7 @@ describe('a walkthrough', () => {
   it('does not continue in a new lab that has the name of its old one', async () => {
     const started = await toy.client.call('lab.deploy', await destroyAfterRestart());
     await done(started);
-    expect(started.warning).toBeUndefined();
     await expect(toy.client.call('walkthrough.show', { lab, step: 1 })).rejects.toThrow('has no walkthrough');
-  });
-
-  it('deploys that lab with a warning if the progress cannot be written', async () => {
-    const request = await destroyAfterRestart();
-    vi.spyOn(toy.progress, 'save').mockRejectedValue(new Error('disk full'));
-    const started = await toy.client.call('lab.deploy', request);
-    await done(started);
-    expect(started.warning).toMatch(/could not be ended.*: disk full$/);
   });
 
   it('shows a changed file at once, and its mistakes', async () => {

@@ -1,4 +1,4 @@
-import { LabError, toWireError } from '../../../shared/errors.ts';
+import { LabError } from '../../../shared/errors.ts';
 import type { CallInput, CallOutput } from '../../../shared/rpc/rpc.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
@@ -39,7 +39,8 @@ export class Walkthroughs {
    * matches no step. Only Quorate's exit aborts it.
    */
   async jumpToStep({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
-    await jumpToStep(await this.#sessions.require(lab), step, this.deps.client, this.#shutdown.signal);
+    const session = await this.#sessions.require(lab);
+    await jumpToStep(session, step, session.client, this.#shutdown.signal);
   }
 
   /** Runs the remaining commands of the current step for the user. {@link stopSolving} interrupts that. */
@@ -99,23 +100,6 @@ export class Walkthroughs {
   /** Records the user's choice for a question in the walkthrough. */
   async answerQuestion({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
     (await this.#sessions.require(lab)).answer(question, choice);
-  }
-
-  /**
-   * Called when a lab with this name has been deployed. Detaches any stored progress from an earlier lab of that name.
-   * Does nothing if the lab has an open walkthrough, because that walkthrough has then deployed the lab itself.
-   * @returns a warning if the change could not be stored, otherwise null
-   */
-  async handleLabDeployed(lab: string): Promise<string | null> {
-    if (this.#sessions.get(lab) !== undefined) return null;
-    const { progress } = this.deps;
-    try {
-      for (const [name, stored] of Object.entries(await progress.readAll()))
-        if (stored.lab === lab) await progress.save(name, { ...stored, lab: null });
-      return null;
-    } catch (error) {
-      return `The walkthrough of an earlier lab named ${lab} could not be ended, so it may open in the new one: ${toWireError(error).message}`;
-    }
   }
 
   /** Closes the lab's walkthrough. Its progress stays stored, but is detached from the lab. */

@@ -1,5 +1,6 @@
 import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { Walkthrough, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
+import { isOfEarlierLab } from '../../engines/lab-id.ts';
 import type { AllProgress } from './storage/progress-store.ts';
 import { migrateProgress } from './storage/shipped-progress.ts';
 import { isUserWalkthroughPath } from './storage/shipped.ts';
@@ -117,7 +118,8 @@ function summariseProgress(
   if (stored === undefined) return null;
   const { lab, step: currentStepId, at: storedStepIndex, done: doneStepIds } = migrateProgress(name, stored);
   // While the labs are unknown, assume that the lab still exists.
-  const doesLabExist = labs === null || labs.some((existingLab) => existingLab.name === lab);
+  const doesLabExist =
+    labs === null || labs.some((one) => one.name === lab && !isOfEarlierLab(stored.labId, one.labId));
   return {
     lab: doesLabExist ? lab : null,
     done: stepIds.filter((id) => doneStepIds.includes(id)).length,

@@ -15,6 +15,7 @@ export const runWords = {
     stopAllLead: 'Its databases are not available until you start the nodes again. No data is lost.',
     nodes: 'Nodes',
     stopAllConfirm: (lab: string) => `Stop ${lab}`,
+    closedWithLab: (lab: string) => `${lab} was destroyed meanwhile, so its dialog was closed.`,
     destroyQuestion: (lab: string) => `Destroy ${lab}?`,
     destroyLead: 'This permanently removes:',
     destroyForeignLabLead: (owner: string) => `${owner} deployed this lab. This permanently removes:`,

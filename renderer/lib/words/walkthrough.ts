@@ -91,6 +91,11 @@ export const walkthroughWords = {
     jumpLead: (step: string) => `The lab is restored to the start of "${step}". All changes since then are lost.`,
     jumpLeadWithReplay: (step: string) =>
       `The lab is restored to an earlier state, and Quorate runs the steps up to "${step}". Your own changes are lost.`,
+    jumpLeadWithDeploy: (step: string) => `Quorate deploys a new lab, and brings it to the start of "${step}".`,
+    stepDeploysLab: 'This step deploys a new lab.',
+    redeployTitle: (lab: string) => `Deploy ${lab} again?`,
+    redeployLoss: (lab: string) => `The present ${lab} is destroyed, with its data and its snapshots.`,
+    redeployConfirmButton: 'Destroy and deploy again',
     jumpConfirmButton: 'Restore the lab',
     showStep: (stepNumber: number) => `Show step ${String(stepNumber)}`,
     skippedSteps: (steps: readonly number[]) =>

@@ -155,8 +155,7 @@ export interface StartedSetAside {
 /** The results of {@link labCalls}. */
 export interface LabOutputs {
   'lab.check': LabRequest;
-  /** `warning` is set if the deploy has begun, but a task beside it has failed. */
-  'lab.deploy': StartedDeploy & { readonly warning?: string };
+  'lab.deploy': StartedDeploy;
   'lab.setAside': StartedSetAside;
   'file.check': CheckedFile;
   'labFile.export': ExportedLabFile;

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { DataRequest } from '../../../../shared/model/data.ts';
+import type { RunsDeps } from '../deps.ts';
 import type { Runs } from '../runs.ts';
 import { describeLoadRun, planLoad } from './plan-load.ts';
 import { DataTransfer } from './transfer.ts';
@@ -13,6 +14,8 @@ const idleTimeoutMs = 30 * 60_000;
 
 interface OpenTransfer {
   readonly transfer: DataTransfer;
+  /** The services that are bound to the lab for which the transfer was opened. */
+  readonly deps: RunsDeps;
   idleTimer?: NodeJS.Timeout;
   /** Set once a load has been started. Resolves when its run has ended. */
   loadEnded?: Promise<void>;
@@ -34,9 +37,8 @@ export class DataTransfers {
     const isLoad = request.inputs.length > 0;
     if (isLoad) this.runs.refuseBusy(request.lab);
     const id = randomUUID();
-    this.#transfersById.set(id, {
-      transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request),
-    });
+    const deps = await this.runs.getLabDeps(request.lab);
+    this.#transfersById.set(id, { transfer: await DataTransfer.open(deps, request), deps });
     // A call that does nothing still starts the idle timer, and closes the transfer if `signal` was aborted meanwhile.
     return this.withTransfer(id, signal, async () => id);
   }
@@ -76,9 +78,11 @@ export class DataTransfers {
     const entry = this.#requireEntry(id);
     const { transfer } = entry;
     const options = { ignoreErrors, stateFolder: this.stateFolder };
-    const runIdPromise = this.runs.beginChange(describeLoadRun(transfer), (_plans, deps) =>
-      planLoad(deps, transfer, options),
-    );
+    const runIdPromise = this.runs.beginChange(describeLoadRun(transfer), async (_plans, deps) => {
+      // The lab may have been replaced while the user read the preview.
+      await entry.deps.labs.requireResources(transfer.request.lab);
+      return planLoad(deps, transfer, options);
+    });
     entry.loadEnded = runIdPromise.then(
       (runId) => this.#waitForRunEnd(runId),
       // The caller gets this error through `runIdPromise`.

@@ -2,6 +2,7 @@ import { fromWireError, LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { StepView } from '../../../../shared/model/run.ts';
 import type { BackendClient } from '../../../../shared/rpc/client.ts';
+import { isLabReplacedError } from '../../../core/labs/lab-binding.ts';
 import type { LabListing } from '../../../engines/engine.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
@@ -74,6 +75,7 @@ export async function destroyTestLab(backend: RecipeTestBackend, lab: string): P
     const { runId } = await client.call('lab.destroy', { lab });
     await waitForRunSteps(backend, runId, new AbortController().signal);
   } catch (error) {
+    if (isLabReplacedError(error)) return [];
     // An unknown lab is fine: a cancelled deploy has already removed it.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
   }

@@ -1,6 +1,7 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import { toStoredWriting, type WritingView } from '../../../../shared/model/writing.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
+import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { Runs } from '../../../core/runs/runs.ts';
 import { createTrialBusyError } from '../open-trials.ts';
 import type { Results } from '../results.ts';
@@ -89,7 +90,7 @@ export class KeepWritingService {
         isLabChanging: () => this.runs.isChangedByAnyProcess(labName, deps.engine),
         onTick,
       });
-      entry.activeSession = { session, ended: this.#runSession(entry, session, labName) };
+      entry.activeSession = { session, ended: this.#runSession(entry, session, labName, deps) };
       onTick();
     });
   }
@@ -135,7 +136,7 @@ export class KeepWritingService {
    * Runs a session to its end, and stores its counts meanwhile and afterwards. Then schedules the removal of remaining
    * rows.
    */
-  async #runSession(entry: LabEntry, session: WritingSession, labName: string): Promise<void> {
+  async #runSession(entry: LabEntry, session: WritingSession, labName: string, deps: RunsDeps): Promise<void> {
     const storeCounts = (view: WritingView) => this.results.storeWriting(toStoredWriting(labName, view, Date.now()));
     let pendingStore = Promise.resolve();
     const storeInterimCounts = () => {
@@ -160,24 +161,29 @@ export class KeepWritingService {
     // rows, and is null if it never began to write.
     const mayGetLateWrites = view.failed > 0;
     if (mayGetLateWrites && session.id !== null)
-      this.#scheduleLateRemoval(labName, entry, session.id, Date.now() + durationsMs.lateWriteWindow);
+      this.#scheduleLateRemoval({ labName, deps }, entry, session.id, Date.now() + durationsMs.lateWriteWindow);
   }
 
   /**
    * Repeats the removal of a session's rows until the deadline, because a write that got no response can wait in a
    * connection between two servers, and be committed after the first removal.
    */
-  #scheduleLateRemoval(labName: string, entry: LabEntry, sessionId: string, deadlineAt: number): void {
+  #scheduleLateRemoval(
+    lab: { readonly labName: string; readonly deps: RunsDeps },
+    entry: LabEntry,
+    sessionId: string,
+    deadlineAt: number,
+  ): void {
+    const { labName, deps } = lab;
     if (this.#isClosed || Date.now() > deadlineAt) return;
     const remove = async () => {
-      const deps = await this.runs.getLabDeps(labName);
       // Leave the rows to an active session: it may have taken over this id, because a session reuses the id of an
       // earlier one that left rows. Also keep out of a lab that a run is changing.
       if (entry.activeSession !== null || (await this.runs.isChangedByAnyProcess(labName, deps.engine))) return;
       await removeWritingRows(deps, await readTrialLab(deps, labName), sessionId);
     };
     // Ignore failures: the removal is repeated, and the next trial removes whatever remains.
-    const retry = () => this.#scheduleLateRemoval(labName, entry, sessionId, deadlineAt);
+    const retry = () => this.#scheduleLateRemoval(lab, entry, sessionId, deadlineAt);
     const cancel = nodeTimers.after(durationsMs.removalRetryInterval, () => {
       this.#lateRemovalCancellers.delete(cancel);
       this.#enqueue(entry, remove).then(retry, retry);

@@ -1,6 +1,13 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { StepProgress, WalkthroughView, WalkthroughWork } from '../../../../shared/walkthrough/view.ts';
-import type { ValidationProblem, Walkthrough, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
+import {
+  listReplacementLabs,
+  type ValidationProblem,
+  type Walkthrough,
+  type WalkthroughStep,
+} from '../../../../shared/walkthrough/walkthrough.ts';
+import { bindServices } from '../../../core/labs/bind-services.ts';
+import { LabBinding } from '../../../core/labs/lab-binding.ts';
 import { QuestionAnswers } from './answers.ts';
 import type { WalkthroughProgress } from '../storage/progress-store.ts';
 import type { LabShell } from './lab-shell.ts';
@@ -20,6 +27,8 @@ export interface SessionDeps extends StepCommandsDeps {
 export interface SessionStart {
   readonly name: string;
   readonly lab: string;
+  /** Null if the lab has no network at present. */
+  readonly labId: string | null;
   readonly walkthrough: Walkthrough;
   readonly shipped: boolean;
   /**
@@ -43,6 +52,10 @@ export interface SessionStart {
  * implement them, and run them one at a time through {@link runOperation}.
  */
 export class WalkthroughSession {
+  /** Ties the session to its lab, and follows the labs that the session deploys in its place. */
+  readonly binding: LabBinding;
+  /** The client for all work on the lab. It refuses any other lab of that name. */
+  readonly client: SessionDeps['client'];
   /** Resolves the `find` variables. It holds the walkthrough both as in its file, and with their nodes filled in. */
   readonly nodes: StepNodes;
   readonly commands: StepCommands;
@@ -66,11 +79,14 @@ export class WalkthroughSession {
     private readonly start: SessionStart,
   ) {
     const { progress, walkthrough, lab } = start;
-    const { client } = deps;
+    this.binding = new LabBinding(lab, start.labId);
+    const boundDeps = bindServices(deps, this.binding, () => this.#saveProgress());
+    const { client } = boundDeps;
+    this.client = client;
     // Resume the stored progress, whose keys are explained at `#saveProgress`.
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const getPosition = () => ({ steps: this.walkthrough.steps, stepIndex: this.#stepIndex });
-    this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommandChanged());
+    this.commands = new StepCommands(lab, boundDeps, getPosition, () => this.#onCommandChanged());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#doneStepIds = new Set(progress?.done);
@@ -140,7 +156,7 @@ export class WalkthroughSession {
       title: walkthrough.title,
       at: this.#stepIndex,
       step,
-      steps: walkthrough.steps.map((listedStep, index) => this.#getStepProgress(listedStep, index)),
+      steps: this.#listStepProgress(),
       nextCommandNode: nextNodeCommand?.node ?? null,
       checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
@@ -332,11 +348,20 @@ export class WalkthroughSession {
     );
   }
 
-  #getStepProgress({ id, title }: WalkthroughStep, index: number): StepProgress {
-    const isPast = index < this.#stepIndex || this.#hasEnded;
-    const unfinishedState = isPast ? 'skipped' : 'todo';
-    const state = this.#doneStepIds.has(id) ? 'done' : unfinishedState;
-    return { id, title, state, hasSnapshot: this.snapshots.canRestore(index) };
+  #listStepProgress(): readonly StepProgress[] {
+    // A jump deploys a new lab if there is no snapshot to start from, or if it replays a step that does.
+    let jumpDeploysLab = true;
+    return this.walkthrough.steps.map((step, index) => {
+      const { id, title } = step;
+      const isPast = index < this.#stepIndex || this.#hasEnded;
+      const unfinishedState = isPast ? 'skipped' : 'todo';
+      const state = this.#doneStepIds.has(id) ? 'done' : unfinishedState;
+      const hasSnapshot = this.snapshots.canRestore(index);
+      jumpDeploysLab &&= !hasSnapshot;
+      const progress: StepProgress = { id, title, state, hasSnapshot, ...(jumpDeploysLab && { jumpDeploysLab }) };
+      jumpDeploysLab ||= listReplacementLabs(step).length > 0;
+      return progress;
+    });
   }
 
   /**
@@ -347,6 +372,7 @@ export class WalkthroughSession {
     const progress = {
       // A finished walkthrough is detached from its lab, so that the next start gets a new lab.
       lab: this.#hasEnded ? null : this.start.lab,
+      ...(this.binding.id !== null && { labId: this.binding.id }),
       found: this.nodes.resolvedNodes,
       step: this.step.id,
       at: this.#stepIndex,

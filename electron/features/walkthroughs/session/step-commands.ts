@@ -88,8 +88,11 @@ export class StepCommands {
   /**
    * Waits for an idle terminal on the node, in which the learner can see a command run. Returns null if there is none.
    */
-  waitForTerminal(node: string, signal: AbortSignal): Promise<IdleShell | null> {
-    return this.deps.terminals.waitForIdleShell(this.lab, node, signal);
+  async waitForTerminal(node: string, signal: AbortSignal): Promise<IdleShell | null> {
+    const terminal = await this.deps.terminals.waitForIdleShell(this.lab, node, signal);
+    // Terminals are found by the lab's name. The session's engine refuses to list another lab of that name.
+    if (terminal !== null) await this.deps.engine.list(this.lab);
+    return terminal;
   }
 
   /**

@@ -5,6 +5,8 @@ import { tryParseJson, StateFile } from '../../../lib/state/state-file.ts';
 const progressSchema = v.object({
   /** The lab in which the walkthrough was last used. */
   lab: v.nullable(v.string()),
+  /** The id of that lab. Missing in progress from an earlier release. */
+  labId: v.optional(v.string()),
   /** The ID of the step that was last shown. */
   step: v.string(),
   /** The index of `step` in the walkthrough. */

@@ -1,5 +1,6 @@
 import { toWireError } from '../../../../../shared/errors.ts';
 import { cleanUpIfAbandoned, reserveName } from '../../../../core/labs/reserved-names.ts';
+import { mayBeTemporaryLab, readLabId } from '../../../../engines/lab-id.ts';
 import { destroyTestLab, type RecipeTestBackend } from '../../scripted/backend.ts';
 
 /** A reserved sequence of lab names for one recipe test, e.g. `recipe-test-ab12cd34-1`. */
@@ -28,6 +29,7 @@ export async function removeAbandonedLabs(backend: RecipeTestBackend, note: (tex
   for (const lab of new Set([...networks, ...nodes, ...snapshots].map((resource) => resource.lab))) {
     const reservedName = /^(.*)-\d+$/.exec(lab)?.[1] ?? '';
     await cleanUpIfAbandoned('recipe-test', reservedName, async () => {
+      if (!mayBeTemporaryLab(readLabId({ networks: networks.filter((network) => network.lab === lab) }))) return;
       note(`Removing ${lab} of an earlier test.`);
       // Only warn, because the leftover lab does not block this test.
       await destroyTestLab(backend, lab).catch((error: unknown) =>
