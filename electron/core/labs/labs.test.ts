@@ -32,6 +32,17 @@ test('waitFor resolves when nothing is missing, and names what is missing while 
   await expect(cancelled).rejects.toMatchObject({ code: 'cancelled' });
 });
 
+test('a watch ends if another lab has taken the name between two listings', async () => {
+  const onEnd = vi.fn();
+  await lab.labs.inspect('a', { timeoutMs: 5000 });
+  lab.labs.watch('a', () => undefined, onEnd);
+  const { networks } = await lab.engine.list('a');
+  const listing = { ...(await lab.engine.list('a')), networks: networks.map((one) => ({ ...one, id: 'later' })) };
+  vi.spyOn(lab.engine, 'list').mockResolvedValue(listing);
+  expect((await lab.labs.inspect('a', { timeoutMs: 5000 })).labId).toContain('later');
+  expect(onEnd.mock.calls).toEqual([[null]]);
+});
+
 test('inspect waits until all sources have answered, or for its time limit', async () => {
   lab.script.settled = false;
   const inspecting = lab.labs.inspect('a', { timeoutMs: 5000 });

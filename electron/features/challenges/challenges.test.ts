@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { labelKeys } from '../../engines/labels.ts';
 import type { RpcHandlers } from '../../lib/rpc/handlers.ts';
 import { Challenges, type ChallengeDependencies } from './challenges.ts';
 import { withChallengeConcealment } from './conceal.ts';
@@ -19,6 +20,24 @@ it('destroys a lab although its commands cannot be read, and its result cannot b
   const { calls } = withChallengeConcealment(open, challenges);
   expect(await calls['lab.destroy']({ lab: 'quiz' }, new AbortController().signal)).toEqual({ runId: 'a' });
   expect(reportStoreFailure.mock.calls).toEqual([[unreachable], [full]]);
+});
+
+it.each([
+  ['first', true],
+  ['second', false],
+])('conceals a lab with the id %s: %s', async (labId, isConcealed) => {
+  let stored = [{ lab: 'quiz', labId: 'first', state: 'running', goals: [] }];
+  const challenges = new Challenges({
+    records: { list: () => stored, remove: async () => void (stored = []) },
+    engine: { list: async () => ({ networks: [{ labels: { [labelKeys.labId]: labId } }] }) },
+    results: { store: async () => undefined },
+  } as unknown as ChallengeDependencies);
+  const open = { calls: { 'writing.start': async () => undefined }, topics: {} } as unknown as RpcHandlers;
+  const { calls } = withChallengeConcealment(open, challenges);
+  const [{ status }] = await Promise.allSettled([
+    calls['writing.start']({ lab: 'quiz' }, new AbortController().signal),
+  ]);
+  expect([status === 'rejected', stored.length > 0]).toEqual([isConcealed, isConcealed]);
 });
 
 it('fails instead of being solved if its trouble was never seen to have an effect', async () => {

@@ -11,7 +11,10 @@ const handlers = createStubHandlers({
   calls: { 'forward.open': async ({ lab }) => createForward(lab) },
   topics: { forwards: (_input, push) => (push(['quiz', 'demo'].map(createForward)), () => undefined) },
 });
-const challenges = { isConcealed: (lab: string) => lab === 'quiz' } as unknown as Challenges;
+const challenges = {
+  isConcealed: (lab: string) => lab === 'quiz',
+  forgetIfReplaced: () => undefined,
+} as unknown as Challenges;
 const client = createDirectClient(() => withChallengeConcealment(handlers, challenges));
 
 it("does not say why a forward into a challenge's lab reaches no server", async () => {

@@ -33,6 +33,7 @@ const handlers = createStubHandlers({
 });
 const running = { lab: 'quiz', state: 'running', setUp: null, endedAt: null, hints: 0 };
 const challenges = new Challenges({
+  engine: { list: async () => ({ networks: [] }) },
   records: { list: () => [running], onChange: () => () => undefined },
   results: { figuresByKind: { challenge: { list: () => [{ lab: 'left', outcome: 'left', at: 100, until: 200 }] } } },
 } as unknown as ChallengeDependencies);
