@@ -61,7 +61,7 @@ it.each([
   const file = join(backend.stateFolder, '..', 'lab.quorate.yaml');
   await writeFile(file, `recipe: postgres\nname: ${lab}\nsettings: ${settings}\n`);
   const { error } = await runCommandLineInProcess(backend, 'apply', file);
-  expect(error?.code ?? null).toBe(code);
+  expect((error as { code: string } | null)?.code ?? null).toBe(code);
 });
 
 it.each([

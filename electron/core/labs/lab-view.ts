@@ -13,7 +13,7 @@ import { getAuxiliaryRole, getLabelledZone, hasServerBase, labelKeys } from '../
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
 import { findMemberNodes, findNonMembers } from './member-nodes.ts';
-import { withCurrentLayer } from './read-lab-request.ts';
+import { toCurrentRequest } from './read-lab-request.ts';
 import { toZoneField } from '../../../shared/model/zone-layout.ts';
 import { readLabelledLayer } from '../layers/lab-layer.ts';
 import { parseLabelledRequest } from '../../engines/request-label.ts';
@@ -221,7 +221,7 @@ function buildNetworkView(
 export function readRequestOrGuess(lab: string, resources: FoundResources): LabRequest {
   for (const { labels } of [...resources.nodes, ...resources.networks]) {
     const request = parseLabelledRequest({ labels })?.request;
-    if (request?.name === lab) return withCurrentLayer(request, resources);
+    if (request?.name === lab) return toCurrentRequest(request, resources);
   }
   const recipe = [...resources.nodes, ...resources.networks][0]?.labels[labelKeys.recipe] ?? '';
   return {

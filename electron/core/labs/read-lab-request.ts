@@ -5,6 +5,7 @@ import { labelKeys } from '../../engines/labels.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
 import { withLayer } from '../../../shared/model/layer.ts';
 import { readLabLayer } from '../layers/lab-layer.ts';
+import { withInheritedOpenNetwork } from './formerly-open.ts';
 import { parseLabelledRequest } from '../../engines/request-label.ts';
 
 /**
@@ -17,17 +18,18 @@ export function readLabRequest(lab: string, resources: FoundResources | null): L
     ({ labels }) => labels[labelKeys.request],
   );
   const request = labelled && parseLabelledRequest(labelled)?.request;
-  if (resources !== null && request !== undefined) return withCurrentLayer(request, resources);
+  if (resources !== null && request !== undefined) return toCurrentRequest(request, resources);
   throw new LabError('source/unreadable', `The settings of ${lab} cannot be read from its labels.`, {
     fix: `Destroy ${lab}. This still works.`,
   });
 }
 
-/** Returns a request from a label with the lab's current layer, which an upgrade can have changed. */
-export function withCurrentLayer(
-  request: LabRequest,
+/** Adds to a request from a label what the label may not say: the layer after an upgrade, and an open network. */
+export function toCurrentRequest(
+  labelled: LabRequest,
   resources: Pick<FoundResources, 'nodes' | 'networks'>,
 ): LabRequest {
+  const request = withInheritedOpenNetwork(labelled, resources);
   const layer = readLabLayer(resources);
   return layer.layerVersion === request.layerVersion ? request : withLayer(request, layer);
 }

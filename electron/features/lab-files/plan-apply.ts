@@ -7,6 +7,7 @@ import { upgradeId, type RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { NextAction, RequestInput, Setting } from '../../../shared/model/request.ts';
 import { formatList, plural } from '../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { withInheritedOpenNetwork } from '../../core/labs/formerly-open.ts';
 import {
   countNetAddedNodes,
   diffLabAgainstFile,
@@ -35,8 +36,9 @@ export interface ApplyPlan {
 export async function planApply(
   { client, recipes }: LabFileDeps,
   currentLab: DeployedLabState,
-  input: RequestInput,
+  fileInput: RequestInput,
 ): Promise<ApplyPlan> {
+  const input = withInheritedOpenNetwork(fileInput, currentLab.resources);
   // If the file gives no node count, use the lab's count, without the nodes that its actions have added. The recipe's
   // default could be lower, and apply would then remove nodes.
   const nodeCount = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);

@@ -313,9 +313,11 @@ const listChangedNetworks = (
 ): readonly string[] =>
   existing
     .filter(
-      ({ name, subnet }) =>
+      ({ name, subnet, internal }) =>
         isOfEarlierLab(readSavedLabId({ networks: savedNetworks }), readLabId({ networks: existing })) ||
-        savedNetworks.find((one) => one.name === name)?.subnet !== subnet,
+        !savedNetworks.some(
+          (one) => one.name === name && one.subnet === subnet && (internal ?? one.internal) === one.internal,
+        ),
     )
     .map(({ name }) => name);
 
