@@ -177,7 +177,7 @@ export const parts = [
     files: 'engine/node-base-others',
     images: 'ovn-previous ovn-active-backup pacemaker haproxy lxd incus lxd-next incus-next patroni',
   },
-  { name: 'prove', files: 'engine/prove*', images: 'postgres ovn net' },
+  { name: 'prove', files: 'engine/prove*', images: 'postgres valkey ovn net' },
   { name: 'zones', files: 'engine/zones', images: 'etcd valkey postgres lxd lxd-next incus net' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },

@@ -174,8 +174,9 @@ test('a leaderless recipe saves and loads, and an interrupted load leaves nothin
   }
   await lab.run('node-1', 'rm /tmp/slow');
   const crashed = await quorate('data', 'load', lab.name, lab.path('crash'));
-  expect([crashed.exitCode, await value()], crashed.stderr).toEqual([1, 'later']);
-  expect(crashed.stderr).toContain('what clients wrote after that data was saved may be lost');
+  expect([crashed.exitCode, await value()], crashed.stderr).toEqual([1, 'crash']);
+  expect(crashed.stderr).toContain('It was not rolled back');
+  await quorateOk('finish', lab.name);
 
   const killed = startQuorate(['data', 'load', lab.name, lab.path('slow')]);
   await lab.read('node-1', 'ls /tmp/loading');

@@ -88,7 +88,7 @@ it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
   while (!hasEnded) await vi.advanceTimersByTimeAsync(5000);
 });
 
-it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
+it('ends a proof of 19e4a0b2 that was killed, and keeps its snapshot without restoring it', async () => {
   actAsOwner();
   const [proof] = readReleaseRecording<StoredSnapshot & { lab: StoredLab }>('19e4a0b2', 'open-proof');
   const { volumes, listed, lab: stored } = proof ?? expect.fail('There is no recording.');
@@ -104,8 +104,10 @@ it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
     repairs: [{ command: `quorate finish ${releasedLabName}` }],
   });
 
-  const { runId } = await client.call('lab.finish', { lab: releasedLabName });
-  const states = async () => (await backend.engine.list(releasedLabName)).nodes.map(({ state }) => state);
-  await expect.poll(states, { timeout: 20_000 }).toEqual(['running', 'running', 'running']);
-  await backend.cancel(runId);
+  await client.call('lab.finish', { lab: releasedLabName });
+  await expect
+    .poll(() => quorate('snapshot', 'list'), { timeout: 20_000 })
+    .toEqual([{ ...listed, proof: undefined, bytes: 0 }]);
+  const { nodes } = await backend.engine.list(releasedLabName);
+  expect(nodes.map(({ id, state }) => [id, state])).toEqual(ids.map((id) => [id, 'running']));
 });

@@ -22,6 +22,7 @@ sub run {
   my $out  = Operation::open_file('>', $path);
   my $monitor = sub { Operation::require_free_disk(); Report::line(progress => sprintf 'Saving: %d MiB', (-s $out) / 2**20) };
   my $session   = Session->new('live');
+  my %saved     = (path => $path, snapshot => Undo::transaction_snapshot($session));
   my $databases = Catalog::databases($session);
   delete $databases->{template1} unless Catalog::has_objects(Session->new('live', 'template1'));
   my @names = grep { $databases->{$_} } $plan ? Check::replaced_names($plan) : sort keys %$databases;
@@ -29,14 +30,21 @@ sub run {
   @names = grep { $databases->{$_}{allows_connections} } @names;
 
   Dump::append($out, $plan ? Undo::header($plan, $session, $databases) : mark());
-  my @roles    = write_roles($out, $session);
+  $saved{roles_from} = -s $out;
+  my @roles = write_roles($out, $session);
+  Operation::store(saved => { %saved, roles_to => -s $out }) if $plan;
   my @contents = Process::monitored($monitor, sub { map { write_database($out, $databases->{$_}) } @names });
-  Dump::append($out, "\n--\n-- PostgreSQL database cluster dump complete\n--\n\n");
-  close $out or die "$path cannot be written: $!\n";
+  end_file($out, $path);
 
   Report::line(format => 'pg_dumpall, SQL');
   Report::contents(\@names, @contents);
   describe_roles(@roles);
+}
+
+sub end_file {
+  my ($out, $path) = @_;
+  Dump::append($out, "\n--\n-- PostgreSQL database cluster dump complete\n--\n\n");
+  close $out or die "$path cannot be written: $!\n";
 }
 
 sub write_roles {
@@ -58,13 +66,13 @@ sub write_roles {
 
 # The properties come last, because a setting such as default_transaction_read_only would stop the restore.
 sub write_database {
-  my ($out, $database) = @_;
+  my ($out, $database, $present_name) = @_;
   my $name       = $database->{name};
   my $connection = $name =~ /\A\w+\z/a ? $name : '-reuse-previous=on ' . Session::identifier("dbname='" . ($name =~ s/(['\\])/\\$1/gr) . "'");
   die "the name of the database $name has a line break, which psql cannot read\n" if $name =~ /[\r\n]/;
   Dump::append_statements($out, Catalog::create_statement($database, $name)) if $name ne 'postgres' && $name ne 'template1';
   Dump::append($out, "\\connect $connection\n\n");
-  my $dump = Dump->new('live', $name, Dump::without_canary());
+  my $dump = Dump->new('live', $present_name // $name, Dump::without_canary());
   $dump->write_all($out);
   # All databases share the names of databases and roles, so these must not be converted to the encoding of this one.
   Dump::append_statements($out, "SET client_encoding = 'SQL_ASCII'") if $database->{locale} !~ /\AENCODING 'UTF8'/;
