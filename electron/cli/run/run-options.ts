@@ -21,7 +21,10 @@ import type { DeployInputOptions } from '../labs/deploy-input.ts';
 
 /** The options of `quorate run`. */
 export interface RunOptions
-  extends ReportOptions, ApprovalOptions, Pick<DeployInputOptions, 'package' | 'layer' | 'config' | 'data'> {
+  extends
+    ReportOptions,
+    ApprovalOptions,
+    Pick<DeployInputOptions, 'package' | 'layer' | 'config' | 'data' | 'secret' | 'secretFile'> {
   readonly image: string;
   readonly name?: string;
   readonly zone?: string;
@@ -75,11 +78,17 @@ export async function readRunOptions(
       field: 'allow-missed-faults',
       fix: 'Leave one of them out.',
     });
-  const field = (['set', 'package', 'layer', 'config', 'data'] as const).find((key) => (options[key]?.length ?? 0) > 0);
+  const field = (['set', 'package', 'layer', 'config', 'data', 'secret', 'secretFile'] as const).find(
+    (key) => (options[key]?.length ?? 0) > 0,
+  );
   if (!isLabTemporary && field !== undefined)
-    throw new LabError('input/invalid', `--${field} needs a lab file, because an existing lab keeps its settings.`, {
-      field,
-    });
+    throw new LabError(
+      'input/invalid',
+      `--${field.replace('File', '-file')} needs a lab file, because an existing lab keeps its settings.`,
+      {
+        field,
+      },
+    );
   const request = {
     image,
     command,

@@ -1,8 +1,15 @@
 import { expect, it } from 'vitest';
+import { buildCommandError } from '../steps/command-failure.ts';
+import type { CommandRecord } from '../steps/execution-record.ts';
+import { SecretMasker } from '../steps/secrets.ts';
 import { explainRefusedConfig } from './config.ts';
 
-const explain = (requirepass: string, output: string) =>
-  explainRefusedConfig('node-1', { requirepass })(output).message;
+function explain(password: string, output: string): string {
+  const command = { node: 'node-1', words: ['set'], explainFailure: explainRefusedConfig('node-1') };
+  const record = { on: 'node-1', line: 'set', output } as CommandRecord;
+  const secrets = new SecretMasker().addUserSecrets([password]);
+  return buildCommandError({ timeout: 1000 }, command, record, { exitCode: 1, timedOut: false }, secrets).message;
+}
 
 it("quotes the product's refusal without the password", () => {
   expect(explain('correct-horse', 'Reading the file\nBad directive: requirepass correct-horse\n')).toMatch(

@@ -9,6 +9,7 @@ import type { NodeCommandTemplates } from '../../node-command-templates.ts';
 import { labNameInput, runIdInput, labAndForceFields } from '../names.ts';
 import type { ResolvedTarget } from '../../verdict/targets.ts';
 import type { ResizeForecast } from '../../model/resize-forecast.ts';
+import { secretValuesInput } from '../../model/secret-markers.ts';
 
 const memberRemovalInput = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
 const actionInput = v.strictObject({
@@ -16,6 +17,8 @@ const actionInput = v.strictObject({
   action: v.string(),
   node: v.optional(v.string()),
   settings: v.optional(settingsInput),
+  /** The values of the markers in `settings`. */
+  secrets: v.optional(secretValuesInput),
 });
 
 /** The calls for labs, their nodes and members, and the runs that change them. */

@@ -15,6 +15,7 @@ import type { TrialStage } from '../trial-stage.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { catchFailureMessage } from '../condition-waiter.ts';
+import { maskSettings } from '../../../lib/secrets/separate-secrets.ts';
 
 /** Plans an action of the recipe for the lab's current state. @throws LabError 'input/*' */
 export type PlanAction = (input: ActionInput) => Promise<Pick<RunPlan, 'title' | 'steps'>>;
@@ -158,7 +159,12 @@ export class TrialActions {
       : await timeline.recordCheck(() => this.#describeDataAtRisk(input, exposedLeaders, replacedReplicas));
     if (risk !== null && !hasOwnGuard) {
       const { action, node, settings = {} } = input;
-      const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
+      const command = quoteRemedy(name, {
+        do: 'action',
+        action,
+        settings: maskSettings(settings),
+        ...(node === undefined ? {} : { node }),
+      });
       throw new LabError('input/invalid', `Data could be lost. ${risk}`, { fix: `To give them up: ${command}` });
     }
     const forceSetting = risk === null && hasOwnGuard ? { [forceParameter.key]: true } : {};
