@@ -39,7 +39,7 @@ export function bindServices<Services extends { readonly client: Caller; readonl
   };
   const call: Caller['call'] = async (name, input, signal) => {
     const { lab, name: newLab } = (input as LabFields) ?? {};
-    const binding = findBinding(name === 'lab.deploy' ? newLab : lab);
+    const binding = findBinding(name === 'lab.deploy' || name === 'lab.setAside' ? newLab : lab);
     const checking = binding === undefined || uncheckedCalls.includes(name) ? null : list(binding.lab);
     // The first listing only tells the binding its lab, so the call need not wait for it.
     if (binding?.id !== null) await checking;

@@ -95,6 +95,16 @@ describe('with --keep, a failed new lab', () => {
   });
 });
 
+it('restores the old lab if a kill has left only some of its nodes', async () => {
+  const backend = new UserRecipeFixture();
+  const { client, engine } = backend;
+  await backend.deploy('etcd', { nodes: 2 });
+  await backend.runToCompletion(async () => ({ runId: (await client.call('lab.setAside', request)).runId ?? '' }));
+  await engine.nodes.remove((await engine.list('a')).nodes[0]?.id ?? '');
+  expect((await backend.quorate('finish', 'a')).error).toBeNull();
+  expect((await engine.list('a')).nodes.map(({ state }) => state)).toEqual(['running', 'running']);
+});
+
 describe.each([
   ['saved', false],
   ['removed', true],

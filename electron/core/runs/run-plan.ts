@@ -98,28 +98,3 @@ export interface RunPlan {
   /** Closes the terminals that cannot be used after this run. @returns the number of closed terminals */
   readonly closeTerminals: () => number;
 }
-
-/**
- * Continues a plan, and all that follow it, with steps that run once everything else has succeeded. They cannot be
- * cancelled, and if they fail, nothing before them is undone.
- */
-export function withLastSteps(plan: RunPlan, steps: readonly Step[]): RunPlan {
-  const { kind, lab, title, snapshot, planNext, conductedRun } = plan;
-  if (planNext !== undefined) return { ...plan, planNext: async () => withLastSteps(await planNext(), steps) };
-  let hasSucceeded = false;
-  const lastRun: ConductedRun = {
-    conduct: async (conductor) => {
-      await (conductedRun === undefined ? plan.onDone?.() : conductedRun.conduct(conductor));
-      hasSucceeded = true;
-      await conductor.runUncancellable(steps);
-    },
-    isRolledBack: () => !hasSucceeded && conductedRun?.isRolledBack() === true,
-    get recoveryAdvice() {
-      return (hasSucceeded ? undefined : conductedRun?.recoveryAdvice) ?? `\`quorate finish ${lab}\` does the rest.`;
-    },
-  };
-  if (conductedRun !== undefined) return { ...plan, conductedRun: lastRun };
-  const identity = { kind, lab, title, ...(snapshot !== undefined && { snapshot }) };
-  const lastPlan = { ...identity, steps: [], conductedRun: lastRun, replan: async () => null, closeTerminals: () => 0 };
-  return { ...plan, planNext: async () => lastPlan };
-}

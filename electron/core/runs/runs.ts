@@ -40,6 +40,7 @@ import { getActionWork } from './action-work.ts';
 import { assertStepsApproved } from './approval.ts';
 import { everyNeedAllowed } from './need-consents.ts';
 import { findLabRecipe } from '../recipes/catalogue.ts';
+import { planRestOfRestore } from './recovery/rest-of-restore.ts';
 import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
 import { actionRemedy } from '../../../shared/verdict/remedy.ts';
 import { recordOpenChange, planRestOfChange } from './recovery/rest-of-change.ts';
@@ -51,7 +52,7 @@ import { requireZoneName } from '../requests/read-zones.ts';
 import { shouldFormCluster } from '../recipes/by-hand.ts';
 import { planRestOfForming } from './form-rest.ts';
 import { planReset } from './reset-node.ts';
-import { withInitialData } from './data/initial-data.ts';
+import { withDueData, withInitialData } from './data/initial-data.ts';
 import { withLayer } from '../../../shared/model/layer.ts';
 import { planRestOfMove, refuseDuringMove } from './rollout/finish-move.ts';
 
@@ -133,13 +134,13 @@ export class Runs extends LiveRuns {
     // There must be no await between here and `startRun`, which reserves the name.
     const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
+    const labId = createLabId(isReservedLabName(lab));
     const preparePlan: PreparePlan = async (planner, deps) => {
       // An earlier lab of this name may have been removed without Quorate.
       await this.#removeOpenRecords(lab);
-      const plan = withInitialData(deps, await planner.deploy(request), request);
+      const plan = await withInitialData(deps, await planner.deploy(request), request, labId);
       return oldEngine === undefined ? plan : withOldLabRemoval(deps, plan, oldEngine, () => deps.onDestroyed?.(lab));
     };
-    const labId = createLabId(isReservedLabName(lab));
     const runId = await this.startRun(lab, preparePlan, { engine: this.#chooseEngine(request), newLabId: labId });
     return { runId, lab, labId };
   }
@@ -148,11 +149,12 @@ export class Runs extends LiveRuns {
    * Completes whatever was left unfinished after a backend was killed or a run failed. It uses the first of these plans
    * that applies:
    * 1. Complete the move of a node to another image, and clean up after an interrupted trial.
-   * 2. Roll back a snapshot.
+   * 2. Complete the restore of a snapshot, or end a proof.
    * 3. Complete an interrupted change.
    * 4. Complete the deploy, and run its remaining follow-up actions.
    *
-   * If the lab was being replaced, it also removes the old lab afterwards, or brings that back if there is no new one.
+   * It then loads the `data` of the deploy, if that is still due. If the lab was being replaced, it removes the old
+   * lab last, or brings that back if there is no new one.
    * @param firstFollowUpNumber the follow-up action to continue with, counted from 1. By default the first one that has
    *   not run
    * @param formsCluster whether to run the steps that the user has not typed yet, in place of plan 4
@@ -182,14 +184,17 @@ export class Runs extends LiveRuns {
         };
       };
       const planTrialCleanup = () => this.deps.trials?.planInterruptedTrialCleanup(deps, planner, lab);
-      const chooseFinishPlan = async () =>
+      const chooseFinishPlan = async (): Promise<RunPlan> =>
         (await planRestOfMove(deps, lab, planTrialCleanup)) ??
         (await planTrialCleanup()) ??
+        (await planRestOfRestore(deps, lab, chooseFinishPlan)) ??
         (await planSnapshotRollback(deps, lab)) ??
         (await planRestOfChange(deps, planner, lab, firstFollowUpNumber)) ??
         (formsCluster ? await planRestOfForming(deps, lab) : null) ??
         planFinishAfterRowRemoval();
-      const runPlan = await planRestOfReplacement(deps, lab, () => planWhenIdle(deps, runIdentity, chooseFinishPlan));
+      const runPlan = await planRestOfReplacement(deps, lab, async () =>
+        withDueData(deps, await planWhenIdle(deps, runIdentity, chooseFinishPlan)),
+      );
       return { ...runPlan, equivalentRemedy: { do: 'finish' } };
     });
     return { runId };
@@ -309,6 +314,7 @@ export class Runs extends LiveRuns {
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     const cleanUpAfterDestroy = async () => {
       await this.#removeOpenRecords(lab);
+      if (!keepSnapshots) await this.deps.openChanges?.removeDueData(lab);
       // A lab that is set aside can come back, and then needs its files.
       const snapshots = keepSnapshots ? await this.deps.engine.snapshots.list(lab) : [];
       if (findSetAsideSnapshot(snapshots) === undefined) await this.deps.onDestroyed?.(lab);

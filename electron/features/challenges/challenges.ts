@@ -108,12 +108,9 @@ export class Challenges {
     return this.#store.onChange(listener);
   }
 
-  /**
-   * Starts a challenge: begins the deploy, and stages the trouble in the background afterwards.
-   * @throws LabError 'input/*' | 'engine/*' before anything is created
-   */
-  async start({ level: requestedLevel, seed: requestedSeed, ...deployInput }: ChallengeInput): Promise<StartedDeploy> {
-    const { client, recipes, records, results } = this.dependencies;
+  /** Chooses a challenge, and the lab that it needs. @throws LabError 'input/*' */
+  #choose({ level: requestedLevel, seed: requestedSeed, ...deployInput }: ChallengeInput) {
+    const { recipes } = this.dependencies;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const labRecipe = getLabRecipe(recipes, { recipe, recipeVersion });
     const challengeRecipe = findChallengeRecipe(recipes, labRecipe);
@@ -130,17 +127,25 @@ export class Challenges {
     const [chosenTask] = tasks;
     const [firstTrouble] = chosenTask;
     const { nodes, settings } = firstTrouble;
-    const startedDeploy = await client.call('lab.deploy', {
-      ...deployInput,
-      ...getLabSizeAndSettings(challengeRecipe.recipeUnderTest, nodes, settings),
-    });
+    const request = { ...deployInput, ...getLabSizeAndSettings(challengeRecipe.recipeUnderTest, nodes, settings) };
+    return { recipe, recipeVersion, challengeRecipe, level, seed, tasks, request };
+  }
+
+  /**
+   * Starts a challenge: begins the deploy, and stages the trouble in the background afterwards.
+   * @throws LabError 'input/*' | 'engine/*' before anything is created
+   */
+  async start(input: ChallengeInput): Promise<StartedDeploy> {
+    const { client, records, results } = this.dependencies;
+    const { recipe, recipeVersion, challengeRecipe, level, seed, tasks, request } = this.#choose(input);
+    const startedDeploy = await client.call('lab.deploy', request);
     const { lab, labId } = startedDeploy;
     await records.add({
       lab,
       labId,
       recipe,
       recipeVersion,
-      on: deployInput.on,
+      on: input.on,
       level,
       seed,
       at: Date.now(),
@@ -177,7 +182,7 @@ export class Challenges {
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
     // Throws if the new lab could not be deployed, before the old one is destroyed.
-    await client.call('lab.check', request);
+    await client.call('lab.check', { ...this.#choose({ ...request, name: lab, level, seed }).request, replace: true });
     // Snapshots would keep the new lab from getting the same name.
     if ((await client.call('snapshot.list', { lab })).length > 0)
       throw new LabError('input/invalid', `${lab} has snapshots, so nothing was destroyed.`, {

@@ -1,14 +1,16 @@
 import { expect, it, vi } from 'vitest';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { thisProcess } from '../../lib/process-liveness.ts';
 import { toFinding } from './finding.ts';
 import { LossTests } from './loss-tests.ts';
 import type { ChallengeRecord } from './record.ts';
 import { listAllowedLosses } from './survival.ts';
 
-function createLab(lossTest?: ChallengeRecord['lossTest']) {
+function createLab(lossTest?: ChallengeRecord['lossTest'], labId = 'first') {
   const nodes = ['node-1', 'node-2'].map((node) => ({ node, state: 'running', attachedNetworks: ['net'] }));
-  const state = { record: { lab: 'quiz', lossTest } as ChallengeRecord, actions: [] as string[] };
+  const state = { record: { lab: 'quiz', labId: 'first', lossTest } as ChallengeRecord, actions: [] as string[] };
+  const networks = [{ labels: { [labelKeys.labId]: labId } }];
   const act = async (_: string, { node, action }: { node: string; action: NodeAction }) => {
     state.actions.push(`${action} ${node}, with [${state.record.lossTest?.lost.join()}] stored`);
     const target = nodes.find((one) => one.node === node)!;
@@ -18,7 +20,7 @@ function createLab(lossTest?: ChallengeRecord['lossTest']) {
   const guardLossTestInBackground = vi.fn(() => Promise.resolve());
   const tests = new LossTests(
     { find: () => state.record, update: async (_, change) => void (state.record = change(state.record)) },
-    { client: { call: act }, engine: { list: async () => ({ nodes }) }, guardLossTestInBackground } as never,
+    { client: { call: act }, engine: { list: async () => ({ nodes, networks }) }, guardLossTestInBackground } as never,
   );
   const lab = {
     usableNodes: ['node-1', 'node-2'],
@@ -54,6 +56,14 @@ it('brings back the node of a killed check, even if it was fenced, but not one t
   await tests.guard('quiz', new AbortController().signal);
   expect(state.actions.map((action) => action.split(',')[0])).toEqual(['reconnect node-1', 'start node-1']);
   expect(state.record.lossTest).toBeUndefined();
+});
+
+it('starts no node of a later lab after a killed check', async () => {
+  const beforeLastBoot = { ...thisProcess(), pid: process.pid + 1, at: 0 };
+  const { nodes, state, tests } = createLab({ process: beforeLastBoot, lost: [], running: ['node-1'] }, 'second');
+  for (const node of nodes) node.state = 'exited';
+  await expect(tests.guard('quiz', new AbortController().signal)).rejects.toMatchObject({ reason: 'lab-replaced' });
+  expect(state.actions).toEqual([]);
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { describeSources, sendSources } from '../../../../shared/rpc/transfer-da
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { dataTimeoutMs } from '../../recipes/data/data.ts';
 import type { Step, StepTaskContext } from '../../steps/step.ts';
+import { continuePlan } from '../continue-plan.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { DueData } from '../recovery/open-changes.ts';
 import type { ConductedRun, RunPlan } from '../run-plan.ts';
@@ -41,43 +42,11 @@ export async function withDueData(deps: RunsDeps, plan: RunPlan): Promise<RunPla
   return (await findLoad()) === null ? plan : continueWithLoad(plan, findLoad);
 }
 
-/** Runs a load after the last of the plans with which `plan` continues. */
-function continueWithLoad(plan: RunPlan, findLoad: () => Promise<InitialLoad | null>): RunPlan {
-  const { kind, lab, title, planNext, conductedRun } = plan;
-  if (planNext !== undefined) return { ...plan, planNext: async () => continueWithLoad(await planNext(), findLoad) };
-  if (conductedRun !== undefined) {
-    let current = conductedRun;
-    const both: ConductedRun = {
-      conduct: async (conductor) => {
-        await conductedRun.conduct(conductor);
-        const load = await findLoad();
-        current = load ?? current;
-        await load?.conduct(conductor);
-      },
-      isRolledBack: () => current.isRolledBack(),
-      get recoveryAdvice() {
-        return current.recoveryAdvice;
-      },
-    };
-    return { ...plan, conductedRun: both };
-  }
-  return {
-    ...plan,
-    planNext: async () => {
-      await plan.onDone?.();
-      const load = await findLoad();
-      return {
-        kind,
-        lab,
-        title,
-        steps: [],
-        ...(load && { conductedRun: load, getLoadResult: () => load.plan?.getLoadResult?.() ?? null }),
-        replan: async () => null,
-        closeTerminals: () => 0,
-      };
-    },
-  };
-}
+const continueWithLoad = (plan: RunPlan, findLoad: () => Promise<InitialLoad | null>): RunPlan =>
+  continuePlan(plan, async () => {
+    const load = await findLoad();
+    return load && { conductedRun: load, getLoadResult: () => load.plan?.getLoadResult?.() ?? null };
+  });
 
 /** Does what `quorate data load --yes` does, with files that the backend reads itself. */
 class InitialLoad implements ConductedRun {

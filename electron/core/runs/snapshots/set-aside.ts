@@ -10,7 +10,8 @@ import { readRequestOrGuess } from '../../labs/lab-view.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { withLastSteps, type RunPlan } from '../run-plan.ts';
+import { continuePlan } from '../continue-plan.ts';
+import type { ConductedRun, RunPlan } from '../run-plan.ts';
 import { findSetAsideSnapshot, parseSnapshotRecord, readSavedLabId, type SnapshotRecord } from './record.ts';
 import { planRestore } from './restore.ts';
 import { cleanUpInterruptedSnapshots, isSnapshotComplete } from './snapshot-store.ts';
@@ -119,7 +120,18 @@ export function withOldLabRemoval(
       throw new LabError('engine/refused', message, { reason: 'old-lab-remains', cause });
     });
   const title = 'Delete the old lab and its snapshots';
-  return withLastSteps(plan, [{ kind: 'work', id: 'old-lab', title, timeout: 300_000, commandLines: [], run }]);
+  return withCleanUp(plan, title, run);
+}
+
+/** Continues a plan with a last step that cannot be cancelled, and whose failure undoes nothing. */
+function withCleanUp(plan: RunPlan, title: string, run: () => Promise<void>): RunPlan {
+  const step: Step = { kind: 'work', id: 'clean-up', title, timeout: 300_000, commandLines: [], run };
+  const conductedRun: ConductedRun = {
+    conduct: (conductor) => conductor.runUncancellable([step]),
+    isRolledBack: () => false,
+    recoveryAdvice: `\`quorate finish ${plan.lab}\` does the rest.`,
+  };
+  return continuePlan(plan, async () => ({ conductedRun }));
 }
 
 /**
@@ -141,13 +153,14 @@ export async function planRestOfReplacement(
   const isInterrupted = snapshot.operationInProgress !== null;
   if (!isGone && !isInterrupted && isOfEarlierLab(readSavedLabId(record), labId))
     return withOldLabRemoval(deps, await planFinish());
-  // The snapshot has served its purpose once the old lab runs again. An incomplete one is removed like any other.
-  if (!isSnapshotComplete(snapshot) || !(isGone || isInterrupted)) return planFinish();
-  const run = () => engine.snapshots.remove(snapshot);
-  const title = `Remove the snapshot ${snapshot.name}`;
-  const removal: Step = { kind: 'work', id: 'set-aside', title, timeout: 300_000, commandLines: [], run };
-  if (!isGone) return withLastSteps(await planFinish(), [removal]);
+  // An incomplete snapshot is removed like any other.
+  if (record === null || !isSnapshotComplete(snapshot) || !(isGone || isInterrupted)) return planFinish();
+  const thenRemoveSnapshot = (plan: RunPlan) =>
+    withCleanUp(plan, `Remove the snapshot ${snapshot.name}`, () => engine.snapshots.remove(snapshot));
+  if (!isGone && nodes.length >= record.nodes.length) return thenRemoveSnapshot(await planFinish());
+  // A part of the old lab is gone. If the user has resumed the rest, it may have new writes, so the user decides.
+  if (nodes.some(({ state }) => state === 'running')) return planFinish();
   const restore = await planRestore(deps, lab, snapshot.name);
-  const plan = record?.nodes.length === 0 ? { ...restore, steps: [] } : restore;
-  return withLastSteps({ ...plan, title: `Bring the old ${lab} back` }, [removal]);
+  const steps = record.nodes.length === 0 ? [] : restore.steps;
+  return thenRemoveSnapshot({ ...restore, steps, title: `Bring the old ${lab} back` });
 }

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import { listReplacementLabs, type CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { playTask } from './play-task.ts';
-import { replaceLab } from './replace-lab.ts';
+import { replaceWalkthroughLab } from './replace-lab.ts';
 import type { ReportSessionProgress } from './session-work.ts';
 import type { WalkthroughSession } from './session.ts';
 import { formatCommandProgress, assertTaskCompleted } from './solve-step.ts';
@@ -90,7 +90,7 @@ async function deployAgain(
   signal: AbortSignal,
   reportProgress: ReportSessionProgress,
 ): Promise<void> {
-  await replaceLab(client, lab, walkthrough.needs, signal, reportProgress);
+  await replaceWalkthroughLab(client, lab, walkthrough.needs, signal, reportProgress);
   shell.replaceSavedOutputs(new Map());
   await snapshots.take(0, signal);
 }

@@ -2,7 +2,7 @@ import { assertNever } from '../../../../shared/errors.ts';
 import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { resolveTargetsViaBackend } from '../../../../shared/rpc/resolve-nodes.ts';
-import { replaceLab } from './replace-lab.ts';
+import { replaceWalkthroughLab } from './replace-lab.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 import { listTargetNodes, type ResolvedTarget } from '../../../../shared/verdict/targets.ts';
 import { listDirectionsBetween } from '../../../../shared/links/directions.ts';
@@ -65,7 +65,7 @@ export async function performWalkthroughAction(
       );
     }
     case 'deploy':
-      return replaceLab(client, lab, action.needs, signal, onRunStarted);
+      return replaceWalkthroughLab(client, lab, action.needs, signal, onRunStarted);
     case 'capture':
       return client.call('capture.start', { lab, ...action.request }, signal);
     case 'drill': {
