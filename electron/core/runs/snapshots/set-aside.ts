@@ -14,7 +14,7 @@ import { continuePlan } from '../continue-plan.ts';
 import type { ConductedRun, RunPlan } from '../run-plan.ts';
 import { findSetAsideSnapshot, parseSnapshotRecord, readSavedLabId, type SnapshotRecord } from './record.ts';
 import { planRestore } from './restore.ts';
-import { cleanUpInterruptedSnapshots, isSnapshotComplete } from './snapshot-store.ts';
+import { cleanUpInterruptedSnapshots, isSnapshotComplete, resumeSavedNodes } from './snapshot-store.ts';
 import { buildSnapshotRecord, refuseUnpersistedWrites, saveTimeoutMs } from './take.ts';
 
 // `deploy --replace` keeps the old lab until the new one works. The new lab needs the names of the old one's containers,
@@ -157,7 +157,14 @@ export async function planRestOfReplacement(
   if (record === null || !isSnapshotComplete(snapshot) || !(isGone || isInterrupted)) return planFinish();
   const thenRemoveSnapshot = (plan: RunPlan) =>
     withCleanUp(plan, `Remove the snapshot ${snapshot.name}`, () => engine.snapshots.remove(snapshot));
-  if (!isGone && nodes.length >= record.nodes.length) return thenRemoveSnapshot(await planFinish());
+  if (!isGone && nodes.length >= record.nodes.length) {
+    // The old lab is whole, so it only has to go on, unless it is already being restored.
+    if ((await deps.openChanges?.readStored(lab))?.rest.do !== 'restore-snapshot') {
+      await resumeSavedNodes(engine, snapshot);
+      await engine.snapshots.markOperation(snapshot, null);
+    }
+    return thenRemoveSnapshot({ ...(await planFinish()), snapshot: snapshot.name });
+  }
   // A part of the old lab is gone. If the user has resumed the rest, it may have new writes, so the user decides.
   if (nodes.some(({ state }) => state === 'running')) return planFinish();
   const restore = await planRestore(deps, lab, snapshot.name);

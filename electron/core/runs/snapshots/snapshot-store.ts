@@ -104,6 +104,16 @@ export async function clearRestoreMarker(engine: Pick<Engine, 'snapshots'>, lab:
     if (snapshot.operationInProgress === 'restore') await engine.snapshots.markOperation(snapshot, null);
 }
 
+/** Resumes the nodes that were paused to take a snapshot. */
+export async function resumeSavedNodes(engine: Pick<Engine, 'list' | 'nodes'>, snapshot: FoundSnapshot): Promise<void> {
+  const recordedNodes = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
+  const formerlyRunningNodes = recordedNodes.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
+  const nodesToResume = (await engine.list(snapshot.lab)).nodes.filter(
+    ({ node, state }) => state === 'paused' && formerlyRunningNodes.includes(node),
+  );
+  await waitForAll(nodesToResume.map(({ id }) => engine.nodes.unpause(id)));
+}
+
 /**
  * Cleans up after a backend that was killed while taking a snapshot: resumes the nodes that it had paused, and removes
  * incomplete snapshots.
@@ -114,14 +124,7 @@ export async function cleanUpInterruptedSnapshots(
 ): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab)) {
     if (snapshot.operationInProgress === 'take') {
-      const recordedNodes = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
-      const formerlyRunningNodes = recordedNodes
-        .filter(({ state }) => state === 'running')
-        .map(({ spec }) => spec.node);
-      const nodesToResume = (await engine.list(lab)).nodes.filter(
-        ({ node, state }) => state === 'paused' && formerlyRunningNodes.includes(node),
-      );
-      await waitForAll(nodesToResume.map(({ id }) => engine.nodes.unpause(id)));
+      await resumeSavedNodes(engine, snapshot);
       await engine.snapshots.markOperation(snapshot, null);
     }
     if (!isSnapshotComplete(snapshot)) await engine.snapshots.remove(snapshot);
