@@ -5,6 +5,7 @@ import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { Labs } from '../../electron/core/labs/labs.ts';
+import { everyNeedAllowed } from '../../electron/core/runs/need-consents.ts';
 import { recipes as all } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { Runs } from '../../electron/core/runs/runs.ts';
@@ -59,6 +60,7 @@ export async function openLab(
     labs,
     images,
     recipes,
+    needConsents: everyNeedAllowed,
     closeTerminals: () => 0,
   });
   await images.ensure(image, () => undefined, new AbortController().signal);

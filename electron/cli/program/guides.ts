@@ -327,7 +327,12 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
     ],
     examples: { 'validate demo.quorate.yaml': 'before you deploy it', 'validate ./mine': 'the folder of a recipe' },
   },
-  export: { examples: { 'export demo > demo.quorate.yaml': 'to share or to edit' } },
+  export: {
+    notes: [
+      'Each secret is replaced by a marker such as `<secret:requirepass>`. `quorate deploy` asks for its value, or takes it from `--secret`.',
+    ],
+    examples: { 'export demo > demo.quorate.yaml': 'to share or to edit' },
+  },
   apply: {
     notes: [
       'The exit code is 2 if a difference can only be applied by deploying a new lab. With `--json`, it prints `lab`, `needsReplace`, `add`, `remove` and `actions` before it changes anything.',
@@ -337,7 +342,7 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   script: { examples: { 'script microovn > deploy.sh': 'what a deploy would run' } },
   files: {
     notes: [
-      'A single file, or the file of one node, is printed unchanged. Several files are printed as one YAML stream. Secrets are not stored, so the files contain `$TOKEN`, `$PASSWORD` or `$CERTIFICATE` instead.',
+      'A single file, or the file of one node, is printed unchanged. Several files are printed as one YAML stream. Secrets are not stored, so the files contain `$TOKEN`, `$PASSWORD` or `$CERTIFICATE` instead, and a marker for each of your own.',
     ],
     examples: {
       'files lxd-1 --node node-2': 'the preseed of node-2',
