@@ -4,7 +4,6 @@ import { labelKeys } from '../../electron/engines/labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName } from '../../electron/engines/snapshot-names.ts';
 import { secretMask } from '../../electron/lib/secrets/secret-parameters.ts';
 import { toWireError } from '../../shared/errors.ts';
-import { withLayer } from '../../shared/model/layer.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { runCommandLineInProcess } from '../fakes/cli/command-line.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
@@ -44,8 +43,9 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
     { name: releasedLabName, recipe, ...(owner && { owner: { name: owner } }) },
   ]);
   const label = networks[0]?.labels['io.quorate.spec'] ?? '';
+  const request = JSON.parse(label.replace(releasedPassword, secretMask)) as Record<string, unknown>;
   // The layer is printed with each node, and the data files are not printed.
-  const { data: _, ...request } = withLayer(JSON.parse(label.replace(releasedPassword, secretMask)) as LabRequest, {});
+  for (const key of ['packages', 'layer', 'layerVersion', 'data']) delete request[key];
   expect(await quorate('inspect', releasedLabName)).toMatchObject({
     request,
     networks: networks.map(({ name, subnet }) => ({ name, subnet })),
@@ -149,7 +149,7 @@ it.each(snapshots)(
     await quorate('destroy', releasedLabName, '--yes', '--keep-snapshots');
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 
-    // The labs of that release do not name their owner, so the user is asked for their open network.
+    // The snapshots of that release do not name their owner, so the user is asked for their open network.
     if (release === '57292c8' && stored.networks.some(({ internal }) => !internal))
       await client.call('recipe.allow', { recipe, need: 'open-network', lab: releasedLabName });
 
