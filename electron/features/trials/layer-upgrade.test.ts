@@ -77,7 +77,7 @@ it('moves the primary only after its backup replicates again', { timeout: 30_000
 it('fails, and leaves the primary alone, if its backup never replicates again', { timeout: 60_000 }, async () => {
   const { lab, primaryId, ended } = await startWithDetachingBackup();
   const { state, error } = await fastForward(ended);
-  expect(state).not.toBe('done');
+  expect([state, error?.fix]).toEqual(['kept', expect.stringContaining('member replace')]);
   expect(JSON.stringify(error)).toContain('node-2 does not replicate yet');
   expect(await listContainers(lab)).toContainEqual(expect.objectContaining({ id: primaryId, state: 'running' }));
 });

@@ -54,6 +54,8 @@ const formatPaths = (files: readonly HiddenFile[]) =>
  * the writes and votes that it has acknowledged meanwhile.
  */
 export class NodeMover {
+  /** What to do about a node that works on neither image. Undefined while there is none. */
+  brokenNodeAdvice: string | undefined;
   #stepCount = 0;
 
   /** @param runSteps adds steps to the run, and executes them to their end even if it is cancelled */
@@ -188,9 +190,10 @@ export class NodeMover {
         return crash === null ? error : { ...error, message: crash };
       }
       await openChanges?.remove(this.lab);
+      this.brokenNodeAdvice = `The new build may have converted its data. The snapshot ${earlierSnapshot} has its disk from before. To copy the data from the other members: ${quoteRemedy(this.lab, { do: 'replace-member', node })}`;
       throw new LabError('command/failed', `${node} does not work on its earlier image either. ${error.message}`, {
         cause: thrown,
-        fix: `The new build may have converted its data. The snapshot ${earlierSnapshot} has its disk from before. To copy the data from the other members: ${quoteRemedy(this.lab, { do: 'replace-member', node })}`,
+        fix: this.brokenNodeAdvice,
       });
     }
     const record = await this.#readRecord(move).catch(() => null);

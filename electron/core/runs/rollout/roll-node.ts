@@ -79,6 +79,7 @@ function planHandover(lab: LabWithRecipe, node: string, force: boolean): readonl
 export function planPlainRollout(deps: RunsDeps, rollout: Rollout): RunPlan {
   const lab = rollout.lab.request.name;
   let isMoveOpen = false;
+  let brokenNodeAdvice: string | undefined;
   const conduct = async (conductor: StepConductor) => {
     await conductor.run(rollout.buildSteps);
     const mover = new NodeMover(deps, lab, (steps) => conductor.runUncancellable(steps));
@@ -93,6 +94,7 @@ export function planPlainRollout(deps: RunsDeps, rollout: Rollout): RunPlan {
         await (deps.nodeWork?.during(lab, { kind: 'upgrade', nodes: [node] }, roll) ?? roll());
       }
     } finally {
+      ({ brokenNodeAdvice } = mover);
       isMoveOpen = (await deps.openChanges?.readStored(lab))?.rest.do === 'move-node';
     }
   };
@@ -102,7 +104,13 @@ export function planPlainRollout(deps: RunsDeps, rollout: Rollout): RunPlan {
     title: rollout.title,
     steps: [],
     replan: () => Promise.resolve(null),
-    conductedRun: { conduct, isRolledBack: () => !isMoveOpen },
+    conductedRun: {
+      conduct,
+      isRolledBack: () => !isMoveOpen && brokenNodeAdvice === undefined,
+      get recoveryAdvice() {
+        return brokenNodeAdvice;
+      },
+    },
     closeTerminals: () => 0,
   };
 }
