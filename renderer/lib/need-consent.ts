@@ -1,5 +1,6 @@
 import { openNetworkKey } from '../../shared/model/open-network.ts';
-import { findNeededPrivilege, type RecipeNeed } from '../../shared/model/recipe-need.ts';
+import { findNeededPrivilege } from '../../shared/model/needed-privilege.ts';
+import type { RecipeNeed } from '../../shared/model/recipe-need.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { ConfirmationDialogs } from './questions.svelte.ts';
 import type { BackendStores } from './stores.svelte.ts';

@@ -1,6 +1,4 @@
 import * as v from 'valibot';
-import { openNetworkKey, openNetworkPrivilege } from './open-network.ts';
-import type { Privilege, RecipeInfo } from './recipe.ts';
 
 /** The schema of {@link RecipeNeed}. */
 export const recipeNeed = v.strictObject({ recipe: v.string(), need: v.string(), lab: v.optional(v.string()) });
@@ -10,10 +8,3 @@ export const recipeNeed = v.strictObject({ recipe: v.string(), need: v.string(),
  * gets it. With `lab`, the consent is for that lab's next change alone, and otherwise for all labs of the recipe.
  */
 export type RecipeNeed = Readonly<v.InferOutput<typeof recipeNeed>>;
-
-/** Returns a recipe's description of a need. Even a recipe that is not at hand can have an open network. */
-export const findNeededPrivilege = (
-  info: Pick<RecipeInfo, 'privileges'> | undefined,
-  need: string,
-): Privilege | undefined =>
-  need === openNetworkKey ? openNetworkPrivilege : info?.privileges.find((privilege) => privilege.need === need);

@@ -149,10 +149,6 @@ it.each(snapshots)(
     await quorate('destroy', releasedLabName, '--yes', '--keep-snapshots');
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 
-    // The snapshots of that release do not name their owner, so the user is asked for their open network.
-    if (release === '57292c8' && stored.networks.some(({ internal }) => !internal))
-      await client.call('recipe.allow', { recipe, need: 'open-network', lab: releasedLabName });
-
     // The restore then waits for leaders, which fake nodes never elect.
     const create = vi.spyOn(engine.nodes, 'create');
     const { runId } = await client.call('snapshot.restore', saved);

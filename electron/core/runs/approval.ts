@@ -1,9 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import { openNetworkKey } from '../../../shared/model/open-network.ts';
-import { findNeededPrivilege, type RecipeNeed } from '../../../shared/model/recipe-need.ts';
+import { findNeededPrivilege } from '../../../shared/model/needed-privilege.ts';
+import type { RecipeNeed } from '../../../shared/model/recipe-need.ts';
 import { usesVirtualMachines, type LabRequest } from '../../../shared/model/request.ts';
 import { grantsSysAdmin } from '../../engines/docker/needs.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { isOwnedByUser } from '../../engines/owner.ts';
 import { isVirtualMachine } from '../recipes/virtual-machine.ts';
 import type { RecipeNetworks } from '../recipes/catalogue.ts';
@@ -47,7 +49,9 @@ export async function assertStepsApproved(
   }
   for (const { internal: isClosed, labels } of plannedNetworks) {
     const request = isClosed ? null : parseRequestLabel(labels);
-    if (request !== null && !usesVirtualMachines(request))
+    if (request === null || usesVirtualMachines(request)) continue;
+    // Snapshots of 0.2.0 name no owner, and are from before the setting. They keep their networks.
+    if (openNetworkKey in request.settings || labelKeys.owner in labels)
       await assertNeedAllowed(deps, request, openNetworkKey, listNetworks);
   }
   // Reading a layer looks at all of its files, so each is checked once.
