@@ -183,11 +183,8 @@ it.each([
       const deploy = () => quorate('deploy', recipe, '--name', one, '--nodes', '2');
       const [won, lost] = (await Promise.all([deploy(), deploy()])).toSorted((a, b) => a.exitCode - b.exitCode);
       if (won?.exitCode !== 0) throw new Error(`Round ${round}: nobody won.\n${won?.stderr}\n${lost?.stderr}`);
-      // It depends on the moment whether the loser finds the lab, or its lock.
-      const said =
-        lost?.exitCode === 2 ? `A lab named ${one} already exists` : `Another Quorate process is changing ${one}`;
-      expect(lost?.exitCode).toBeOneOf([1, 2]);
-      expect(lost?.stderr).toContain(said);
+      expect(lost?.exitCode).toBe(2);
+      expect(lost?.stderr).toContain(`A lab named ${one} already exists`);
       expect(await left(one)).toEqual(parts.map((part) => `${one}-${part}`));
       expect((await inspectWithCli(one)).state).toBe('complete');
       await quorateJson('destroy', one, '--yes');

@@ -50,7 +50,7 @@ export async function listTakenLabNames(
 /** The error of a deploy whose name another process has taken since the names were listed. */
 export class NameTakenError extends LabError {
   constructor(readonly lab: string) {
-    super('input/taken', `Another Quorate process has just taken the name ${lab}.`, {
+    super('input/taken', `A lab named ${lab} already exists, or another Quorate process is deploying it.`, {
       field: 'name',
       fix: 'Use another name',
     });
