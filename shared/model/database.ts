@@ -87,6 +87,8 @@ export interface DatabaseView extends DatabaseInfo {
   readonly successorsNeeded?: number;
   /** Set if the failover manager only promotes a standby that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
+  /** The path of a file in a node that makes its server start as a follower of the `ADDRESS PORT` in that file. */
+  readonly followFile?: string;
   /**
    * What the failover manager predicts it would do after the loss of certain nodes. If it could not fail over after
    * losing some nodes, it could not after losing further ones either. Missing if the manager was not queried.

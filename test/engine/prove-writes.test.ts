@@ -16,7 +16,8 @@ async function writeAfterFailover(row: string) {
   await new Promise((resolve) =>
     proof.child.stderr.on('data', (bytes: Buffer) => /✓.*Kill/.test(String(bytes)) && resolve(null)),
   );
-  await lab.write(old === 'node-1' ? 'node-2' : 'node-1', row);
+  const write = `timeout 2 valkey-cli -e -h "$(primary-address)" SADD rows ${row}`;
+  await lab.on(old === 'node-1' ? 'node-2' : 'node-1', write);
   return { ...proof, old };
 }
 
@@ -29,6 +30,9 @@ async function expectHealthyWith(row: string, old: string): Promise<void> {
 it('keeps a write that the new primary has acknowledged, and ends with a healthy lab', async () => {
   await expectQuorateSucceeds('deploy', 'valkey', '--name', lab.name);
   const { ended, old } = await writeAfterFailover('ended');
+  // This client does not ask Sentinel, and writes as soon as the old primary is back.
+  const pinned = `until timeout 1 valkey-cli -h ${old} SADD rows pinned 2>&1 | grep -E '^(READONLY|[01]$)'; do sleep 0.1; done`;
+  expectWrites(await lab.on(old === 'node-1' ? 'node-2' : 'node-1', pinned)).toMatch(/^READONLY/);
   const { exitCode, stdout } = await ended;
   expect([exitCode, JSON.parse(stdout) as ProofView]).toMatchObject([0, { judgement: 'right', restores: [] }]);
   await expectHealthyWith('ended', old);

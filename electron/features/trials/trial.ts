@@ -7,6 +7,7 @@ import { createTrialClients, TrialSockets, type TrialClients } from './clients/t
 import { TrialRows } from './clients/trial-rows.ts';
 import { createEngineFaultTarget } from './faults/engine-fault-target.ts';
 import { TrialFaults } from './faults/trial-faults.ts';
+import { writeFollowFiles } from './faults/follow-files.ts';
 import { FaultTimeline } from './faults/fault-timeline.ts';
 import type { OpenTrials, TrialRecord } from './open-trials.ts';
 import type { RunsDeps } from '../../core/runs/deps.ts';
@@ -54,7 +55,10 @@ export class Trial {
     this.clients = createTrialClients(deps.engine, lab, { id: record.id, nodes: record.clients }, this.sockets);
     this.rows = new TrialRows(this.clients);
     this.faults = new TrialFaults(
-      createEngineFaultTarget(deps, this.name, this.timeline),
+      {
+        ...createEngineFaultTarget(deps, this.name, this.timeline),
+        prepareReturn: (node) => writeFollowFiles(deps, lab, node),
+      },
       this,
       listFenceableNodes(lab.view),
     );

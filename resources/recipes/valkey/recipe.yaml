@@ -100,6 +100,10 @@ config:
 services:
   valkey:
     run: |
+      if [ -e /etc/valkey/follow ]; then
+        printf '\nreplicaof %s\n' "$(cat /etc/valkey/follow)" >>/etc/valkey/valkey.conf
+        rm /etc/valkey/follow
+      fi
       note-log $$ complete || echo 'Valkey starts without a note about its log.'
       exec valkey-server /etc/valkey/valkey.conf
   sentinel: { run: exec valkey-sentinel /etc/valkey/sentinel.conf }
@@ -113,7 +117,7 @@ databases:
     ports: 6379
     data: /var/lib/valkey
     writtenBy: valkey-server
-    promotedBy: { title: Sentinel, needs: sentinel }
+    promotedBy: { title: Sentinel, needs: sentinel, followFile: /etc/valkey/follow }
     forecast: { timeoutName: down-after-milliseconds, handsOverOnStop: false, restartsInPlace: true, afterWipe: resync }
     indexCounts: bytes
     onDisk:

@@ -60,6 +60,11 @@ const failoverManagerShape = section('`promotedBy`', {
     null,
     'The id of a `majority` database that must have a quorum for the manager to promote anything.',
   ),
+  followFile: optional(
+    nodePathShape,
+    null,
+    'For a server that restarts as a primary until the manager demotes it, which erases the writes of that time. Before a trial ends by starting such a node, Quorate writes the address and client port of the new primary to this file, e.g. `10.0.0.2 6379`. The service must then start as its follower, and remove the file.',
+  ),
   choosesNewest: optional(
     booleanShape,
     false,

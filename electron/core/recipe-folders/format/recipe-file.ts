@@ -145,6 +145,8 @@ export interface FileDatabase {
     readonly needs: string | null;
     /** Whether it always promotes the newest available replica. */
     readonly choosesNewest: boolean;
+    /** The file that tells a replaced primary, at its start, which server to follow. */
+    readonly followFile: string | null;
   } | null;
   /** Only with `promote`: stops a primary from acknowledging writes. */
   readonly holdWrites: BashScript | null;

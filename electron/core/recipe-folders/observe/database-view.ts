@@ -76,6 +76,7 @@ function buildViewOfReplicas(
     electionTimer: null,
     ...(withoutQuorum === null ? {} : { withoutQuorum }),
     ...(failoverManager === null ? {} : { promotedBy: failoverManager.title, promotionNeeds }),
+    ...(failoverManager?.followFile == null ? {} : { followFile: failoverManager.followFile }),
     // A manager that chooses the newest standby counts as promoting only standbys that are in sync.
     ...(failoverManager?.choosesNewest === true ? { promotesInSync: true } : {}),
     replicas: nodeResults.map((result) => buildReplica(database, result, nodeResults)),

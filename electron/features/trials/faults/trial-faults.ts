@@ -16,6 +16,8 @@ export interface BreakableNode extends Pick<NodeView, 'state'> {
 export interface BreakableLab {
   /** Returns a node's current state, or null if it does not exist. */
   findNode(name: string): Promise<BreakableNode | null>;
+  /** Keeps a stopped node from starting as a second primary, where the recipe provides for that. */
+  prepareReturn?(name: string): Promise<void>;
   /** Replaces all of the lab's link faults. */
   replaceLinkFaults(links: readonly LabLink[], onCommand: EngineCallRecorder): Promise<void>;
 }
@@ -86,6 +88,12 @@ export class TrialFaults {
     await waitForAll(targets.map((node) => node.runAction(action, onCommand)));
   }
 
+  /** Starts stopped nodes as a repair. Unlike the action `start`, it lets a replaced primary return as a follower. */
+  async bringBack(nodes: readonly string[], onCommand: EngineCallRecorder): Promise<void> {
+    for (const node of nodes) await this.lab.prepareReturn?.(node);
+    await this.actOnNodes(nodes, 'start', onCommand);
+  }
+
   /**
    * Records the link faults that exist before the trial. Call it before the trial's first link fault.
    * @param existingLinks the user's link faults, which each {@link heal} restores
@@ -134,7 +142,8 @@ export class TrialFaults {
     if (node.state === 'paused') await node.runAction(needsPowerCycle ? 'kill' : 'resume', onCommand);
     // Reconnect before starting, because the node's servers need their addresses when they start.
     if (node.cut) await node.runAction('reconnect', onCommand);
-    if (needsPowerCycle || (node.state !== 'paused' && node.state !== 'running'))
-      await node.runAction('start', onCommand);
+    if (!needsPowerCycle && (node.state === 'paused' || node.state === 'running')) return;
+    await this.lab.prepareReturn?.(name);
+    await node.runAction('start', onCommand);
   }
 }

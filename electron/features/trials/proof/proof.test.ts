@@ -105,6 +105,30 @@ describe('a proof', () => {
     expect([await ids(), await left()]).toEqual([before, untouched]);
   });
 
+  it.for([
+    ['node-1', /^[\d.]+\.12 6641$/],
+    ['node-3', /^none$/],
+  ] as const)('tells %s whom to follow only if it was the primary', async ([node, expected]) => {
+    const followFile = '/etc/follow';
+    const asPrimaryStandby = {
+      ...getFakeReplication('postgres-stream'),
+      followFile,
+      ports: { clients: 6641, peers: null },
+    };
+    lab.observe = (view) => ({
+      ...view,
+      databases: view.databases.map((one) => ({
+        ...one,
+        ...(one.id === 'nb' && asPrimaryStandby),
+        replicas: one.replicas.map((replica) => ({ ...replica, startsLeading: replica.node === 'node-1' })),
+      })),
+    });
+    await prove(node);
+    const id = (await lab.nodes()).find((one) => one.node === node)?.id ?? '';
+    const content = await lab.engine.copyFrom(id, followFile);
+    expect(content === null ? 'none' : new TextDecoder().decode(content)).toMatch(expected);
+  });
+
   it('counts an outage of a database that the client does not write to', async () => {
     lab.observe = (view) => (view.nodes.every(({ state }) => state === 'running') ? view : withOutage(view, 'sb'));
     expect(table(await prove('node-2'))).toEqual(['node-2 true other-outage too-much']);

@@ -238,7 +238,7 @@ class ProofRun implements TrialConductor {
     return stage.runStep(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       const startAndWait = async (nodes: readonly string[]) => {
         if (this.parameters.force !== true) await waitUntilSafeToEndFaults(trial, { nodes });
-        await trial.faults.actOnNodes(nodes, 'start', onCommand);
+        await trial.faults.bringBack(nodes, onCommand);
         this.#updateView({ restarted: [...new Set([...this.view.restarted, ...nodes])].toSorted(compareNames) });
         return stage.waitWithProgress(task, durationsMs.recoveryAfterStartTimeout, (view) =>
           describeIncompleteRecovery(measurement.viewBeforeKill, view),
