@@ -105,7 +105,8 @@ async function changed(from: RegExp, to: string) {
 }
 
 async function deployChanged(from: RegExp, to: string) {
-  await expectQuorateSucceeds('destroy', lab.name);
+  // There is no lab yet if the earlier tests were filtered out.
+  await quorate('destroy', lab.name);
   await expectQuorateSucceeds('deploy', await changed(from, to), '--name', lab.name, '--yes');
 }
 
