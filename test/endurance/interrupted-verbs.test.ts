@@ -43,7 +43,8 @@ describe.each(Object.entries(nodesByRecipe))('%s keeps every acknowledged write'
     const database = view.databases.find(({ id }) => id === lab.recipe.canary?.database);
     const isHealthy = view.state === 'complete' && computeVerdict(view, Date.now()).mark !== 'danger';
     const leader = database !== undefined && isHealthy ? getTally(database).leader : null;
-    return { view, leader, isAsDeployed: leader !== null && view.warnings.length === 0 && view.nodes.length === nodes };
+    const hasDeployedNodes = view.nodes.length === nodes && view.nodes.every(({ layer }) => layer === undefined);
+    return { leader, isAsDeployed: leader !== null && view.warnings.length === 0 && hasDeployedNodes };
   }
 
   async function prepareLab({ deployWith = [] }: Scenario): Promise<ScenarioLab> {
@@ -116,9 +117,12 @@ describe.each(Object.entries(nodesByRecipe))('%s keeps every acknowledged write'
       story,
     ).toEqual([]);
     expect(finish.exitCode, story).toBe(0);
-    const { view, isAsDeployed } = await inspect();
-    if (hasTakenEffect) expect(view.state, story).toBe('complete');
-    if (isAsDeployed && view.nodes.every(({ layer }) => layer === undefined)) deployed = context.deploy.join();
+    if (hasTakenEffect) expect((await lab.inspect()).state, story).toBe('complete');
+    // A warning can outlast its cause for a moment, and a new lab takes much longer.
+    const isReusable = await until(async () => (await inspect()).isAsDeployed || null, undefined, 8000).catch(
+      () => false,
+    );
+    if (isReusable) deployed = context.deploy.join();
   }
 
   for (const [verb, scenarios] of Object.entries(scenariosByVerb))
