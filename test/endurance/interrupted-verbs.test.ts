@@ -99,7 +99,11 @@ describe.each(Object.entries(nodesByRecipe))('%s keeps every acknowledged write'
     const finishArgs = ['finish', lab.name, '--yes'];
     const firstFinish = await runAndInterrupt(lab, finishArgs, { seed: `${seed} ${title} finish`, steps: undefined });
     await lab.atRest();
-    const finish = firstFinish.exitCode === 0 ? firstFinish : await quorate(...finishArgs);
+    let finish = firstFinish.exitCode === 0 ? firstFinish : await quorate(...finishArgs);
+    // Clients may have written to a new lab that cannot be finished, so `finish` only names the way back.
+    const [, oldLab] = /`quorate snapshot restore \S+ (\S+)` brings the old lab back/.exec(finish.stderr) ?? [];
+    if (scenario.mustFail === true && oldLab !== undefined)
+      finish = await quorate('snapshot', 'restore', lab.name, oldLab, '--yes');
     await writer.stop();
     const { acknowledged } = writer;
     say(`  finish: ${firstFinish.interruption}, then exit code ${finish.exitCode}; ${acknowledged.length} writes`);

@@ -87,6 +87,13 @@ describe('with --keep, a failed new lab', () => {
     expect(await read()).toEqual(newLab);
   });
 
+  it('names the way back if it cannot be finished either', async () => {
+    const { backend, failOnce } = await fail();
+    failOnce('start');
+    const { error } = await backend.quorate('finish', 'a');
+    expect(error).toMatchObject({ fix: expect.stringContaining('quorate snapshot restore a before-replace-1') });
+  });
+
   it('gives way to a snapshot of the old one, which no later finish deletes', async () => {
     const { backend, read, old } = await fail();
     await backend.quorate('snapshot', 'restore', 'a', 'precious', '--yes');

@@ -152,7 +152,7 @@ export async function planRestOfReplacement(
   const isGone = labId === null && nodes.length === 0;
   const isInterrupted = snapshot.operationInProgress !== null;
   if (!isGone && !isInterrupted && isOfEarlierLab(readSavedLabId(record), labId))
-    return withOldLabRemoval(deps, await planFinish());
+    return withOldLabRemoval(deps, withWayBack(await planFinish(), snapshot.name));
   // An incomplete snapshot is removed like any other.
   if (record === null || !isSnapshotComplete(snapshot) || !(isGone || isInterrupted)) return planFinish();
   const thenRemoveSnapshot = (plan: RunPlan) =>
@@ -170,4 +170,15 @@ export async function planRestOfReplacement(
   const restore = await planRestore(deps, lab, snapshot.name);
   const steps = record.nodes.length === 0 ? [] : restore.steps;
   return thenRemoveSnapshot({ ...restore, steps, title: `Bring the old ${lab} back` });
+}
+
+/** Names the way back to the old lab if the new one cannot be finished, e.g. because of a wrong parameter. */
+function withWayBack(plan: RunPlan, snapshot: string): RunPlan {
+  const { lab, planNext } = plan;
+  const wayBack = `\`quorate snapshot restore ${lab} ${snapshot}\` brings the old lab back.`;
+  return {
+    ...plan,
+    getFailureAdvice: async () => [await plan.getFailureAdvice?.(), wayBack].filter(Boolean).join(' '),
+    ...(planNext && { planNext: async () => withWayBack(await planNext(), snapshot) }),
+  };
 }
