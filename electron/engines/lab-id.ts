@@ -29,7 +29,9 @@ export function readLabId({ networks }: Pick<FoundResources, 'networks'>): strin
   return labelledId ?? (firstNetwork === undefined ? null : `${derivedIdPrefix}${firstNetwork.id}`);
 }
 
-/** Queries an engine for the id of the lab that has this name now. Null if there is none. @throws LabError 'engine/*' */
+/**
+ * Queries an engine for the id of the lab that has this name now. Null if there is none. @throws LabError 'engine/*'
+ */
 export async function fetchLabId(engine: Pick<Engines, 'networks'>, lab: string): Promise<string | null> {
   return readLabId({ networks: (await engine.networks.list()).filter((network) => network.lab === lab) });
 }

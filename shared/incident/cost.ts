@@ -50,8 +50,8 @@ function describePromotionRisk(
 
 /**
  * Returns the loss that an action declares (`loses`), if any. The exception is an unforced *rejoin*, which brings an
- * old primary back as a standby. If it can hold writes, it compares the replicas first, and is refused if it would lose the
- * user's data.
+ * old primary back as a standby. If it can hold writes, it compares the replicas first, and is refused if it would lose
+ * the user's data.
  */
 function describeActionLoss(
   { databases }: VerdictInput,

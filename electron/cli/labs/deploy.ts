@@ -57,7 +57,9 @@ export async function startDeploy(
   );
 }
 
-/** Approves what the user has named on the command line, and returns the options with the privileges that they typed. */
+/**
+ * Approves what the user has named on the command line, and returns the options with the privileges that they typed.
+ */
 async function approveTypedInput(
   cli: CliContext,
   deployInput: DeployInput,
@@ -104,7 +106,10 @@ async function withErrorLocation<T>({ addErrorLocation }: DeployInput, request: 
   }
 }
 
-/** Handles `--replace`: validates the new lab, asks, and replaces the lab of that name if there is one. Returns the name. */
+/**
+ * Handles `--replace`: validates the new lab, asks, and replaces the lab of that name if there is one. Returns the
+ * name.
+ */
 async function replaceExistingLab(
   cli: CliContext,
   deployInput: DeployInput,

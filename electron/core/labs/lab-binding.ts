@@ -72,8 +72,8 @@ export const withOverrides = <Service extends object>(service: Service, override
   }) as Service;
 
 /**
- * Returns an engine that checks each listing of the bound lab, which makes calls by a node's id safe too. It also checks
- * before each change that finds its object by name, and labels the networks that it creates with the lab's id.
+ * Returns an engine that checks each listing of the bound lab, which makes calls by a node's id safe too. It also
+ * checks before each change that finds its object by name, and labels the networks that it creates with the lab's id.
  * @param newLabId the id for a lab that is created from nothing. By default, it keeps the binding's
  */
 export function bindEngine(engine: Engine, binding: LabBinding, newLabId?: string): Engine {

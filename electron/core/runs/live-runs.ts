@@ -260,7 +260,9 @@ export class LiveRuns {
     return [...this.#runs.values()].some((run) => this.#bindings.get(run)?.id === labId);
   }
 
-  /** Checks that the lab of a run still exists, before a later run continues its work. @throws LabError 'input/unknown' */
+  /**
+   * Checks that the lab of a run still exists, before a later run continues its work. @throws LabError 'input/unknown'
+   */
   async requireLabOf(run: LiveRun): Promise<void> {
     await (await this.getLabDeps(run.lab, this.#bindings.get(run))).labs.requireResources(run.lab);
   }

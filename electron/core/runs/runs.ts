@@ -92,8 +92,8 @@ export class Runs extends LiveRuns {
 
   /**
    * Begins a replacement: validates the new lab, builds its images, and saves the lab that has its name.
-   * @returns the run, or null if there is no such lab; and the snapshot of the old lab, which an interrupted replacement
-   *   may have taken already, or null if there is nothing to replace
+   * @returns the run, or null if there is no such lab; and the snapshot of the old lab, which an interrupted
+   *   replacement may have taken already, or null if there is nothing to replace
    * @throws LabError as {@link validateDeploy}, before anything is changed
    */
   async setAside(input: RequestInput & { readonly name: string }): Promise<StartedSetAside> {

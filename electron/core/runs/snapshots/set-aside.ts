@@ -17,10 +17,10 @@ import { planRestore } from './restore.ts';
 import { cleanUpInterruptedSnapshots, isSnapshotComplete, resumeSavedNodes } from './snapshot-store.ts';
 import { buildSnapshotRecord, refuseUnpersistedWrites, saveTimeoutMs } from './take.ts';
 
-// `deploy --replace` keeps the old lab until the new one works. The new lab needs the names of the old one's containers,
-// so the old lab is *set aside*: it is saved as a snapshot with the flag `isSetAside`, and then destroyed without its
-// snapshots. They all go when the new lab is complete. After a kill, `quorate finish` completes the new lab if there
-// is one, since clients may have written to it, and otherwise brings the old one back.
+// `deploy --replace` keeps the old lab until the new one works. The new lab needs the names of the old one's
+// containers, so the old lab is *set aside*: it is saved as a snapshot with the flag `isSetAside`, and then destroyed
+// without its snapshots. They all go when the new lab is complete. After a kill, `quorate finish` completes the new lab
+// if there is one, since clients may have written to it, and otherwise brings the old one back.
 
 /**
  * Plans the run that saves a lab before it is replaced. The nodes stay paused, so no write can follow the snapshot.
