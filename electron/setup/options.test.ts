@@ -13,7 +13,8 @@ it('takes a flag that npm has kept for itself, instead of starting all tests', (
   const { status, stdout } = run('test-long', [], { npm_config_list: 'true' });
   expect({ status, stdout }).toEqual({
     status: 0,
-    stdout: '["cases","operations","guard","layers","data","engines","procedures","story","platforms","learning"]\n',
+    stdout:
+      '["cases","operations","guard","interruptions","layers","data","engines","procedures","story","platforms","learning"]\n',
   });
 });
 

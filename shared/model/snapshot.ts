@@ -54,3 +54,7 @@ export function parseSnapshotStep(name: string): number | null {
 
 /** How the name of the snapshot begins in which `deploy --replace` keeps the old lab. */
 export const setAsidePrefix = 'before-replace';
+
+/** Names both ways to restore a snapshot, as the subject of a sentence. */
+export const formatRestoreAdvice = (lab: string, name: string): string =>
+  `Restoring the snapshot ${name}, in the app or with \`quorate snapshot restore ${lab} ${name}\`,`;

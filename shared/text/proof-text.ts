@@ -1,3 +1,4 @@
+import { formatRestoreAdvice } from '../model/snapshot.ts';
 import type {
   ProofOutcome,
   ProofJudgement,
@@ -131,7 +132,7 @@ export const describeKeptSnapshot = (
   { lab, name }: { readonly lab: string; readonly name: string },
   reason: string,
 ): string =>
-  `The snapshot ${name} was kept, because ${reason}. It was not restored, since that erases all writes since the proof began. To do that: \`quorate snapshot restore ${lab} ${name}\``;
+  `The snapshot ${name} was kept, because ${reason}. ${formatRestoreAdvice(lab, name)} erases all writes since the proof began.`;
 
 /**
  * Returns the message and the fix for a lab whose proof has not ended. They are used both for a warning and for the
@@ -149,7 +150,7 @@ export function describeOpenProof(
   return {
     message: `A proof of ${lab} was interrupted${state === 'elsewhere' ? ', or is running on another computer' : ''}.`,
     fix: wasRestoring
-      ? `Its snapshot was being restored. \`quorate snapshot restore ${lab} ${snapshot}\` completes that, and erases all writes since the proof began. To keep the lab as it is now, remove the snapshot ${snapshot}.`
+      ? `Its snapshot was being restored. ${formatRestoreAdvice(lab, snapshot)} completes that, and erases all writes since the proof began. To keep the lab as it is now, remove the snapshot ${snapshot}.`
       : `\`quorate finish ${lab}\` starts the nodes that it has killed, and keeps your writes. To keep the lab as it is now, remove the snapshot ${snapshot}.`,
   };
 }

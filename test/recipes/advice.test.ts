@@ -36,6 +36,9 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   // The error first says how to keep the data, which also lets the app's proof run.
   'quorate prove x --force': /in a shell/,
   'quorate snapshot take x x --force': /in a shell/,
+  'quorate snapshot restore x x': /in the app or/,
+  'quorate destroy x': /in its menu or/,
+  'quorate finish x x=VALUE': /Start the nodes that are down/,
   'quorate heal x --force': /--force/,
   'quorate link': /--force/,
   'quorate partition': /--force/,
@@ -49,7 +52,7 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate disk --wipe': /folder/,
   'quorate data': /Scripts for/,
   'quorate recipe test': /Further states that/,
-  'quorate finish': /must be safe to repeat/,
+  'quorate finish': /be safe to repeat/,
   // Part of how to connect from a shell.
   'quorate exec -n $lab $node -- x config trust add --quiet x$lab': /const createTokenCommand = /,
   'quorate cp --user NAME': /Choose another path/,

@@ -70,5 +70,5 @@ it('run asks about rights over the host before anything is created', async () =>
   await writeFile(file, `---\ntitle: A\nminutes: 1\nrecipe: lxd\n---\n## B\n\`\`\`quorate\n${deploy}\n\`\`\`\n`);
   const { error, stderr } = await runCommandLineInProcess({ client: {} }, 'walkthrough', 'run', file);
   expect(error).toMatchObject({ code: 'cancelled' });
-  expect(stderr).toMatch(/WARNING.*\n.*SYS_ADMIN[^]*Give it rights over this machine\?/);
+  expect(stderr).toMatch(/WARNING.*\n.*SYS_ADMIN[^]*Allow it for this command\?/);
 });

@@ -51,7 +51,7 @@ export class LabBinding {
       throw new LabError(
         'input/unknown',
         `${this.lab} was destroyed meanwhile. Another lab has its name now, and was not changed.`,
-        { field: 'lab', reason, fix: `\`quorate inspect ${this.lab}\` shows the new lab.` },
+        { field: 'lab', reason },
       );
     if (this.#id === null && typeof foundId === 'string') this.adopt(foundId);
   }

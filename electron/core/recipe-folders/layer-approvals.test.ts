@@ -25,7 +25,7 @@ function setUp() {
     const labels = { [labelKeys.request]: JSON.stringify({ recipe: 'toy', ...layer }) };
     return assertStepsApproved(
       { recipes: open() },
-      [{ kind: 'nodes', id: 'nodes', title: '', timeout: 1, nodes: [{ labels } as unknown as NodeSpec] }],
+      [{ kind: 'nodes', id: 'nodes', title: '', timeout: 1, nodes: [{ labels, needs: [] } as unknown as NodeSpec] }],
       () => Promise.resolve({ networks: networkLabels ? [{ labels: networkLabels } as FoundNetwork] : [] }),
     ).then(
       () => null,

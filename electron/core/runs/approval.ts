@@ -99,7 +99,7 @@ export function createNeedRefusal(needToAllow: RecipeNeed, description = 'SYS_AD
           ' A lab on virtual machines (`--on vm`) does not need it.',
         ];
   return new LabError('input/unapproved', `This lab of ${recipe} needs ${risk}. ${description}.`, {
-    fix: `Nothing was created. To agree in advance, add \`--allow ${need}\`.${alternative}`,
+    fix: `To agree in advance, add \`--allow ${need}\`.${alternative}`,
     needToAllow,
   });
 }

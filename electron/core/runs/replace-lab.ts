@@ -1,5 +1,6 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
+import { formatRestoreAdvice } from '../../../shared/model/snapshot.ts';
 import type { BackendClient } from '../../../shared/rpc/client.ts';
 
 /** How the caller of {@link replaceLab} takes part in it. */
@@ -46,7 +47,7 @@ export async function replaceLab(
     await followRun(deploy.runId, { phase: 'new', undoesFailure: !keepsFailedLab });
   } catch (error) {
     if (snapshot === null || toWireError(error).reason === 'old-lab-remains') throw error;
-    const wayBack = `\`quorate snapshot restore ${lab} ${snapshot}\` brings the old lab back.`;
+    const wayBack = `${formatRestoreAdvice(lab, snapshot)} brings the old lab back.`;
     if (keepsFailedLab && toWireError(error).code !== 'cancelled')
       throw withOutcome(error, `The old ${lab} is kept as a snapshot.`, wayBack);
     try {

@@ -45,7 +45,8 @@ describe('a note about the engine', () => {
     ['internal-traffic', ovn],
     ['internal-traffic', { recipe: 'ovn-raft', settings: { demo: false } }],
     ['internal-traffic', { recipe: 'lxd' }],
-    ['traffic', { recipe: 'postgres' }],
+    ['internal-traffic', { recipe: 'postgres' }],
+    ['traffic', { recipe: 'postgres', settings: { 'open-network': true } }],
     ['tun', { recipe: 'ovn-pacemaker' }],
     ['downloads', { recipe: 'postgres' }],
     ['nodes', { recipe: 'postgres', nodes: 1 }],
@@ -61,8 +62,8 @@ describe('a note about the engine', () => {
   });
 
   it.each<[EngineAbility, RequestInput]>([
-    ['internal-traffic', { recipe: 'postgres' }],
-    ['internal-traffic', { recipe: 'ovn-active-backup' }],
+    ['traffic', { recipe: 'postgres' }],
+    ['traffic', { recipe: 'ovn-active-backup' }],
     ['internal-traffic', { ...ovn, nodes: 1 }],
     ['internal-traffic', { ...ovn, settings: { form: false } }],
     ['tun', { recipe: 'postgres' }],

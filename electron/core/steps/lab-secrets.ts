@@ -69,6 +69,6 @@ export const listUsedSecrets = (steps: readonly Step[]): readonly string[] =>
 export const createLostSecretsError = (lab: string, names: readonly string[], hasNodes: boolean): LabError =>
   new LabError('source/unreadable', `No node of ${lab} that can be read has the secret ${formatList(names)}.`, {
     fix: hasNodes
-      ? `Start the nodes that are down, or give it again: \`quorate finish ${lab} ${names.map((name) => `--secret ${name}=VALUE`).join(' ')}\``
+      ? `Start the nodes that are down, or give it again in a shell: \`quorate finish ${lab} ${names.map((name) => `--secret ${name}=VALUE`).join(' ')}\``
       : `Destroy ${lab}, and deploy it again.`,
   });

@@ -29,7 +29,13 @@ export function buildActiveBackupLab(
 ): SampleActiveBackupLab {
   const isUp = (node: string) => nb.replicas.find((replica) => replica.node === node)?.kind !== 'gone';
   const names = nb.replicas.map(({ node }) => node);
-  const found = names.map((node) => ({ node, name: `a-${node}`, id: node, state: isUp(node) ? 'running' : 'stopped' }));
+  const found = names.map((node) => ({
+    node,
+    name: `a-${node}`,
+    id: node,
+    labels: {},
+    state: isUp(node) ? 'running' : 'stopped',
+  }));
   const nodes = names.map((name) => ({
     name,
     state: isUp(name) ? 'running' : 'stopped',

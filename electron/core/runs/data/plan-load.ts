@@ -151,7 +151,7 @@ export async function planRestOfLoad(
         commandLines: [],
         run: async ({ note }) => {
           await forgetUnfinishedLoad();
-          note(`clients may have written since. If ${lab} has its earlier data, run \`quorate data load\` again`);
+          note(`clients may have written since. If ${lab} has its earlier data, load the files again`);
         },
       };
       return { ...plan, steps: [leaveOut], planNext: planStart };

@@ -1,4 +1,4 @@
-import { formatFinishRestoreTitle } from '../../../../shared/model/snapshot.ts';
+import { formatFinishRestoreTitle, formatRestoreAdvice } from '../../../../shared/model/snapshot.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -49,7 +49,7 @@ export async function planRestOfRestore(
   const leaveOut = {
     ...buildClearMarkerStep(deps, { lab, name }),
     title: `Leave out the restore of ${name}`,
-    note: `clients may have written since it was interrupted. To restore it anyway: \`quorate snapshot restore ${lab} ${name}\``,
+    note: `clients may have written since it was interrupted. ${formatRestoreAdvice(lab, name)} erases those writes`,
   };
   return {
     kind: 'finish',

@@ -1,5 +1,5 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import { setAsidePrefix } from '../../../../shared/model/snapshot.ts';
+import { formatRestoreAdvice, setAsidePrefix } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import { fetchLabId, isOfEarlierLab } from '../../../engines/lab-id.ts';
 import { findUnsupportedFeature } from '../../../engines/unsupported-features.ts';
@@ -82,7 +82,7 @@ async function buildRecord(deps: RunsDeps, lab: string): Promise<SnapshotRecord>
     const request = readRequestOrGuess(lab, resources);
     return { version: 1, takenAt: Date.now(), request, networks: [], nodes: [], settled };
   }
-  const destroyFirst = `\`quorate destroy ${lab}\` first`;
+  const destroyFirst = `destroy it first, in its menu or with \`quorate destroy ${lab}\``;
   const labState = await readLab(deps, lab).catch((cause: unknown) => {
     const { code, message } = toWireError(cause);
     const fix = `To delete it without a way back: ${destroyFirst}`;
@@ -175,7 +175,7 @@ export async function planRestOfReplacement(
 /** Names the way back to the old lab if the new one cannot be finished, e.g. because of a wrong parameter. */
 function withWayBack(plan: RunPlan, snapshot: string): RunPlan {
   const { lab, planNext } = plan;
-  const wayBack = `\`quorate snapshot restore ${lab} ${snapshot}\` brings the old lab back.`;
+  const wayBack = `${formatRestoreAdvice(lab, snapshot)} brings the old lab back.`;
   return {
     ...plan,
     getFailureAdvice: async () => [await plan.getFailureAdvice?.(), wayBack].filter(Boolean).join(' '),

@@ -90,7 +90,10 @@ export class SimulatedBackend implements RecipeTestBackend {
           attachedNetworks: cut ? [] : [{}],
         })),
       );
-      return Promise.resolve({ nodes, networks: labs.map((lab) => ({ lab, name: lab })) } as unknown as FoundResources);
+      return Promise.resolve({
+        nodes,
+        networks: labs.map((lab) => ({ lab, name: lab, labels: {} })),
+      } as unknown as FoundResources);
     },
   };
 
