@@ -38,7 +38,7 @@ test('a question closes when another lab takes the name of its own', async ({ pa
 
 test('"Do it for me" asks if the step deploys a new lab', async ({ page }) => {
   const server = await openScreen(page);
-  const view = walkthroughAt(lab, 0);
+  const view = walkthroughAt(lab, 1);
   const action = { verb: 'deploy', needs: { recipe: 'ovn-raft', nodes: 3 } } as const;
   const blocks = view.step.blocks.map((block) => (block.type === 'command' ? { ...block, node: null, action } : block));
   server.walkthrough({ ...view, step: { ...view.step, blocks } });
