@@ -302,7 +302,11 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       images: (_input, push) => watchImages(images, recipes, onEngineOrRecipeChange, push),
       imageProgress: (_input, push) => watchImageProgress(images, recipes, push),
       netImage: (_input, push) => images.watchBuildLine(sidecarImageName, push),
-      labs: (_input, push) => labs.watchList(push),
+      labs: (_input, push) =>
+        labs.watchList((list) => {
+          runs.keepRunsOfEarlierLabs(list);
+          push(list);
+        }),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {
         // `boundPortsOnly` shrinks each view to the OVN ports that are bound to a chassis.
         const stopWatchingLab = labs.watch(

@@ -92,6 +92,15 @@ it('leaves a later lab alone when a failed deploy is undone', async () => {
   expect(await fake.engine.list('a')).toEqual(laterLab);
 });
 
+it("does not offer the choices of a failed run on a later lab's page", async () => {
+  fake.engine.fail('start', 1, new LabError('engine/refused', 'No.'));
+  const { id } = await fake.deploy('ovn-raft');
+  fake.runs.keepRunsOfEarlierLabs([{ name: 'a', labId: (await readId()) ?? '' }]);
+  expect(fake.runs.getRun(id).state).toBe('failed');
+  fake.runs.keepRunsOfEarlierLabs([{ name: 'a', labId: 'later' }]);
+  expect(fake.runs.getRun(id).state).toBe('kept');
+});
+
 describe('deploys of several processes at once', () => {
   const deployThrice = (name?: string) =>
     Promise.allSettled(

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
+import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { RunKind, RunView } from '../../../shared/model/run.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
 import { fetchLabId } from '../../engines/lab-id.ts';
@@ -98,6 +99,16 @@ export class LiveRuns {
   /** Keeps what a failed run has created, instead of retrying or undoing the run. */
   async keep(runId: string): Promise<void> {
     this.#getFailedRun(runId).keep();
+  }
+
+  /** Keeps each failed run whose lab's name another lab has taken, so that it is not shown as a run of that lab. */
+  keepRunsOfEarlierLabs(labs: readonly Pick<LabSummary, 'name' | 'labId'>[]): void {
+    for (const run of this.#runs.values()) {
+      const binding = this.#bindings.get(run);
+      // A deploy that has lost the race for its name must still show its error.
+      if (binding?.isAwaitingLab === false && binding.isOther(labs.find(({ name }) => name === run.lab)?.labId))
+        run.keep();
+    }
   }
 
   /** Undoes a failed run, and resolves when the undo has finished. */
