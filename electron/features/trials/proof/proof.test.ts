@@ -113,7 +113,7 @@ describe('a proof', () => {
     const asPrimaryStandby = {
       ...getFakeReplication('postgres-stream'),
       followFile,
-      ports: { clients: 6641, peers: null },
+      ports: { clients: 6641, peers: 6641 },
     };
     lab.observe = (view) => ({
       ...view,
