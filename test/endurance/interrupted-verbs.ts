@@ -65,6 +65,11 @@ const end = (fault: Scenario['run'], run: Scenario['run']): Scenario[] => [
 
 const takeSnapshot = onLab('snapshot take', 'saved');
 const saveData = ({ name, folder }: ScenarioLab) => ['data', 'save', name, join(folder, 'saved')];
+const loadSavedData: Scenario = {
+  before: only(saveData),
+  run: ({ name, folder }) => ['data', 'load', name, join(folder, 'saved'), '--yes'],
+  replaces: 'writes',
+};
 const partition = ({ name, follower }: ScenarioLab) => ['partition', name, '--isolate', follower];
 const createLayer = () => createFolder({ Dockerfile: `${fromBase}COPY Dockerfile /opt/\n` });
 
@@ -106,12 +111,9 @@ export const scenariosByVerb: Readonly<Record<string, readonly Scenario[] | stri
   'member remove': [{ run: onFollower('member remove', '--yes') }],
   'member replace': [{ run: onFollower('member replace', '--yes'), steps: 12 }],
   'data load': [
-    {
-      before: only(saveData),
-      run: ({ name, folder }) => ['data', 'load', name, join(folder, 'saved'), '--yes'],
-      steps: 3,
-      replaces: 'writes',
-    },
+    { ...loadSavedData, recipes: ['postgres'], steps: 3 },
+    { ...loadSavedData, recipes: ['etcd'], steps: 8 },
+    { ...loadSavedData, recipes: ['microovn'], steps: 2 },
     {
       title: '--add',
       recipes: ['postgres'],
