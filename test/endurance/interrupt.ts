@@ -12,11 +12,11 @@ const killCommandsScript = String.raw`for pid in $(pgrep -P 0); do
   [ "$pid" = 1 ] || [ "$pid" = $$ ] || { pkill -KILL -P "$pid"; kill -KILL "$pid"; }
 done; true`;
 
-/** How long commands keep being killed, so that a retry fails too. */
-const failingMs = 3000;
+/** How long commands keep being killed at most, since many steps run none or retry theirs. */
+const failingMs = 10_000;
 
-async function failCommands(lab: string): Promise<void> {
-  for (const endAt = Date.now() + failingMs; Date.now() < endAt; await sleep(100)) {
+async function failCommands(lab: string, isRunning: () => boolean): Promise<void> {
+  for (const endAt = Date.now() + failingMs; isRunning() && Date.now() < endAt; await sleep(100)) {
     const containers = await listRunningContainers(lab);
     // A container can stop at any moment.
     await Promise.allSettled(containers.map((id) => docker('exec', id, 'sh', '-c', killCommandsScript)));
@@ -46,15 +46,18 @@ export async function runAndInterrupt(
     await sleep(50 * draw(`${seed} delay`, 6));
     if (child.exitCode !== null) return;
     interruption = `${way} after ${moment}`;
-    if (way === 'failed') await failCommands(lab.name);
+    if (way === 'failed') await failCommands(lab.name, () => child.exitCode === null);
     else child.kill(way === 'killed' ? 'SIGKILL' : 'SIGINT');
   };
   if (steps === 0) void firstEvent.came.then(() => (interrupting ??= interrupt("the engine's first event")));
+  // A command can have several runs, each of which numbers its steps from 1.
+  let stepCount = 0;
   createInterface({ input: child.stderr }).on('line', (line) => {
     const [, step, total, title] = stepLine.exec(line) ?? [];
+    if (step === undefined) return;
     // After the last step, there is nothing left to interrupt.
     const choices = Math.max(1, steps ?? Number(total ?? 6) - 1);
-    if (Number(step) > draw(`${seed} step`, choices)) interrupting ??= interrupt(`step ${step}, ${title}`);
+    if (++stepCount > draw(`${seed} step`, choices)) interrupting ??= interrupt(`step ${stepCount}, ${title}`);
   });
   const result = await ended;
   firstEvent.stop();

@@ -105,6 +105,11 @@ describe.each(Object.entries(nodesByRecipe))('%s keeps every acknowledged write'
     if (scenario.mustFail === true && oldLab !== undefined)
       finish = await quorate('snapshot', 'restore', lab.name, oldLab, '--yes');
     await writer.stop();
+    if (replaces === 'lab' && finish.exitCode === 0) {
+      // A new lab has nothing to read before its first write.
+      writer.onlyContainers = null;
+      await writer.write(1);
+    }
     const { acknowledged } = writer;
     say(`  finish: ${firstFinish.interruption}, then exit code ${finish.exitCode}; ${acknowledged.length} writes`);
 

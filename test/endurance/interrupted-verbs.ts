@@ -83,11 +83,12 @@ const ownLab = 'It deploys a lab of its own, and then runs the other verbs.';
  */
 export const scenariosByVerb: Readonly<Record<string, readonly Scenario[] | string>> = {
   deploy: [
-    { title: '--replace', run: ({ deploy }) => [...deploy, '--replace', '--yes'], steps: 10, replaces: 'lab' },
+    { title: '--replace', run: ({ deploy }) => [...deploy, '--replace', '--yes'], steps: 14, replaces: 'lab' },
     {
       title: '--replace with a typo',
       recipes: ['postgres'],
       run: ({ deploy }) => [...deploy, '--replace', '--yes', '--config', 'work_mem=32XB'],
+      steps: 9,
       replaces: 'lab',
       mustFail: true,
     },
