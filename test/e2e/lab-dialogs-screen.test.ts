@@ -234,6 +234,19 @@ test('a lab file is applied only after its changes and losses were shown', async
   ]);
 });
 
+test('a lab file is applied once the markers of its new actions have values', async ({ page }) => {
+  const changes = [{ kind: 'action', text: 'run login password=<secret:password>' }] as const;
+  const server = await open(page, { 'labFile.preview': () => ({ ...noChanges, changes, secretNames: ['password'] }) });
+  await chooseLabFile(page, () => fromLabMenu(page, 'Apply a lab file…'));
+  const apply = page.getByRole('button', { name: `Apply to ${lab}` });
+  await expect(page.getByLabel('password')).toBeVisible();
+  await expect(apply).toBeDisabled();
+  await page.getByLabel('password').fill('abc');
+  await apply.click();
+  await closeToast(page, `Applied lab.yaml to ${lab}`);
+  expect(inputsOf(server, 'labFile.apply')).toMatchObject([{ secrets: { password: 'abc' } }]);
+});
+
 test('the losses of a lab file with many changes are in view in the smallest window', async ({ page }) => {
   const changes = Array.from({ length: 20 }, (_, n) => ({ kind: 'remove', text: `remove node-${n + 3}` }));
   await page.setViewportSize({ width: 1024, height: 560 });
