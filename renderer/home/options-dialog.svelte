@@ -266,12 +266,12 @@
           />
         {/snippet}
       </Field>
+      <EngineTargetFields bind:targetName={form.engineTarget} bind:usesVms={form.vm} {getFieldError} />
       <SecretFields
         names={secretNames}
         bind:values={typedSecrets}
         isMultiline={(name) => isMultilineSecret(formInput, name)}
       />
-      <EngineTargetFields bind:targetName={form.engineTarget} bind:usesVms={form.vm} {getFieldError} />
       <ParameterField
         parameter={nodesParameter}
         value={form.nodes}

@@ -34,10 +34,7 @@ export function toCurrentRequest(
   return layer.layerVersion === request.layerVersion ? request : withLayer(request, layer);
 }
 
-/**
- * Parses the request in the labels of one container or network as it is stored, so not to be shown. Null if it cannot
- * be read.
- */
+/** Parses the request in one container's or network's labels, with any secrets. Null if it cannot be read. */
 export function parseRequestLabel(labels: Readonly<Record<string, string>>): LabRequest | null {
   const value = tryParseJson(labels[labelKeys.request] ?? '');
   return typeof value === 'object' ? (value as LabRequest | null) : null;

@@ -7,9 +7,7 @@ import { checkGivenSecrets, requireAllSecrets } from '../requests/request-secret
 import { SecretMasker } from '../steps/secrets.ts';
 import type { Step } from '../steps/step.ts';
 
-/**
- * Returns an action with the values of its secrets in its settings. @throws LabError 'input/invalid' if one has none
- */
+/** Returns an action with values in place of its markers. @throws LabError 'input/invalid' if one has none */
 export function fillActionSecrets(input: ActionInput): ActionInput {
   const filled = fillUserTexts(input, input.secrets ?? {});
   requireAllSecrets(filled);

@@ -18,9 +18,7 @@ const placeholderPattern = /\$(?:PASSWORD|TOKEN|CERTIFICATE)\b/;
 const yamlEntryPattern =
   /^( *)(?:- )?["']?([\w.-]+)["']?: +(?:[|>][+-]?\n(?=((?:\1 +\S.*(?:\n|$))+))|("(?:[^"\\\n]|\\.)*"|'(?:[^'\n]|'')*'|[^\s#{[|>](?:\S| +(?=[^\s#]))*))/dgm;
 
-/**
- * Finds the secrets in the value of a setting, such as a preseed or a command. They are in order, and do not overlap.
- */
+/** Finds the secrets in the value of a setting, such as a preseed or a command, in order and without overlaps. */
 export function findSecrets(key: string, text: string): readonly SecretSpan[] {
   if (hasSecretName(key, text) && listSecretNames(text).length === 0) return [{ start: 0, end: text.length }];
   const blank = (match: string) => '\0'.repeat(match.length);
