@@ -1,4 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { LabError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import { thisProcess } from '../../lib/process-liveness.ts';
@@ -9,9 +10,15 @@ import { listAllowedLosses } from './survival.ts';
 
 function createLab(lossTest?: ChallengeRecord['lossTest'], labId = 'first') {
   const nodes = ['node-1', 'node-2'].map((node) => ({ node, state: 'running', attachedNetworks: ['net'] }));
-  const state = { record: { lab: 'quiz', labId: 'first', lossTest } as ChallengeRecord, actions: [] as string[] };
+  const state = {
+    record: { lab: 'quiz', labId: 'first', lossTest } as ChallengeRecord,
+    actions: [] as string[],
+    refusals: 0,
+  };
   const networks = [{ labels: { [labelKeys.labId]: labId } }];
-  const act = async (_: string, { node, action }: { node: string; action: NodeAction }) => {
+  const act = async (_: string, { node, action, force }: { node: string; action: NodeAction; force: boolean }) => {
+    if (action !== 'cut' && !force && state.refusals-- > 0)
+      throw new LabError('input/invalid', 'Data would be lost.', { reason: 'loses-data' });
     state.actions.push(`${action} ${node}, with [${state.record.lossTest?.lost.join()}] stored`);
     const target = nodes.find((one) => one.node === node)!;
     if (action === 'start') target.state = 'running';
@@ -42,6 +49,26 @@ it('stores a loss before it begins, and ends it even if the test fails', async (
   expect(state.actions).toEqual(['cut node-1, with [node-1] stored', 'reconnect node-1, with [node-1] stored']);
   expect(state.record.lossTest).toBeUndefined();
   expect(guardLossTestInBackground).toHaveBeenCalledOnce();
+});
+
+it('waits until the guard lets a node return, and leaves it out if that never happens', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const outcomes: unknown[] = [];
+  for (const refusals of [3, Infinity]) {
+    const { nodes, state, loseFirstNode } = createLab();
+    state.refusals = refusals;
+    const ending = loseFirstNode(() => Promise.resolve()).then(
+      () => 'done',
+      ({ message }: Error) => message,
+    );
+    await vi.runAllTimersAsync();
+    outcomes.push([await ending, nodes[0]?.attachedNetworks, state.record.lossTest?.lost]);
+  }
+  expect(outcomes).toEqual([
+    ['done', ['net'], undefined],
+    ['Data would be lost.', [], ['node-1']],
+  ]);
 });
 
 it('refuses a second check during a loss', async () => {

@@ -3,6 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { isOwnerRunning, thisProcess } from '../../lib/process-liveness.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
+import { ConditionWaiter, neverCancelled } from '../trials/condition-waiter.ts';
 import type { RecipeTestBackend } from '../trials/scripted/backend.ts';
 import type { TestedLab } from '../trials/scripted/tested-lab.ts';
 import type { Finding } from './finding.ts';
@@ -25,6 +26,8 @@ interface LossTestDependencies extends Pick<RecipeTestBackend, 'client' | 'engin
 }
 
 const guardPollIntervalMs = 500;
+/** The time that a failover manager has to replace a lost primary, until which its return may be unsafe. */
+const failoverTimeoutMs = 60_000;
 
 /**
  * Takes nodes out of a challenge's lab for a check, and makes sure that they come back. A node is disconnected, which
@@ -117,9 +120,24 @@ export class LossTests {
     );
   }
 
+  /**
+   * Acts on a node as soon as the guard allows it, since one that returns with less data could overwrite the learner's
+   * writes.
+   * @throws LabError the guard's refusal if it lasts. The loss then stays stored
+   */
   async #act(record: ChallengeRecord, node: string, action: NodeAction): Promise<void> {
     const { client } = bindToChallenge(this.dependencies, record);
-    await client.call('node.act', { lab: record.lab, node, action, force: true });
+    const act = () => client.call('node.act', { lab: record.lab, node, action, force: false });
+    const tryToAct = () =>
+      act().then(
+        () => true,
+        (error: unknown) => {
+          if (error instanceof LabError && error.reason === 'loses-data') return false;
+          throw error;
+        },
+      );
+    const waiter = new ConditionWaiter(guardPollIntervalMs);
+    if (!(await waiter.waitAtMost(neverCancelled, failoverTimeoutMs, tryToAct))) await act();
   }
 }
 
