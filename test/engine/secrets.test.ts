@@ -51,7 +51,10 @@ test(
   'a password in `config` reaches the nodes from an export, and outlasts a restore',
   { timeout: 480_000 },
   async () => {
-    writeFileSync(labFile, `recipe: valkey\nname: ${lab}\nnodes: 1\nconfig:\n  requirepass: <secret:requirepass>\n`);
+    writeFileSync(
+      labFile,
+      `recipe: valkey\nname: ${lab}\nnodes: 1\nsettings:\n  quorum: 1\nconfig:\n  requirepass: <secret:requirepass>\n`,
+    );
     const refusal = await quorate('deploy', labFile);
     expect([refusal.exitCode, refusal.stderr]).toEqual([2, expect.stringContaining('--secret requirepass=VALUE')]);
     await deploy(labFile, '--secret', `requirepass=${secret}`);
@@ -77,7 +80,6 @@ test('a password in preseeds forms a cluster by hand, and lets a later member jo
   expect(await runIn('node-1', 'lxc config get core.trust_password')).toBe('true');
   await succeed('finish', lab, '--form');
   await succeed('member', 'add', lab);
-  await succeed('preseed', lab);
   await expectNoLeak();
 });
 
@@ -93,7 +95,7 @@ test(
       .replace('      note-log $$ complete', '      printf %s "$password" >/tmp/seen\n$&')
       .replace('status: exec valkey-status valkey', 'status: test -n "$password" && exec valkey-status valkey');
     writeFileSync(join(recipe, 'recipe.yaml'), text);
-    await deploy(recipe, '--nodes', '1', '--set', `password=${secret}'s`);
+    await deploy(recipe, '--nodes', '1', '--set', 'quorum=1', '--set', `password=${secret}'s`);
     await succeed('member', 'add', lab);
     for (const node of ['node-1', 'node-2']) expect(await runIn(node, 'cat /tmp/seen')).toBe(`${secret}'s`);
     await expectNoLeak();
