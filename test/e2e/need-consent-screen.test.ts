@@ -10,7 +10,7 @@ const needToAllow = { recipe: recipe.kind, need: 'containers' };
 const privilege = 'SYS_ADMIN, loop devices, no seccomp filter, full /proc: run instances inside the nodes';
 const buildCard = (isGiven: boolean): RecipeCard => ({
   ...recipe,
-  privileges: [{ text: privilege, overHost: true }],
+  privileges: [{ text: privilege, overHost: true, need: 'containers' }],
   consent: { need: 'containers', isGiven },
 });
 const listInputs = (server: ScreenServer, call: string) =>

@@ -22,7 +22,9 @@ async function openConnection(host: string) {
 it("lets in the user's client with an IPv6 socket", async ({ skip }) => {
   skip(!existsSync('/proc/net/tcp6'), 'This kernel has no IPv6.');
   const { accepted } = await openConnection('::ffff:127.0.0.1');
-  expect(await findClientRefusal(accepted, { platform: 'linux', env: {}, geteuid: process.geteuid })).toBeNull();
+  expect(
+    await findClientRefusal(accepted, { platform: 'linux', env: {}, geteuid: () => process.geteuid?.() ?? 0 }),
+  ).toBeNull();
 });
 
 it("does not take a closed socket for root's", async () => {
