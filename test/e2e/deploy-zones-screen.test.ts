@@ -2,6 +2,7 @@ import { expect } from '@playwright/test';
 import { readRequest } from '../../electron/core/requests/request.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { LabError } from '../../shared/errors.ts';
+import { omitKeys } from '../../shared/omit-keys.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { realRecipes } from './shell/real-cards.ts';
@@ -11,8 +12,8 @@ test('zones in the deploy dialog set the number of nodes', async ({ page, show }
   const deployed: RequestInput[] = [];
   const calls = {
     'recipe.list': () => Promise.resolve(realRecipes),
-    'lab.check': async ({ beforeConsent: _, ...input }: CallInput<'lab.check'>) =>
-      readRequest(input, { recipes, takenNames: [] }),
+    'lab.check': async (input: CallInput<'lab.check'>) =>
+      readRequest(omitKeys(input, 'beforeConsent'), { recipes, takenNames: [] }),
     'lab.deploy': (input: RequestInput) => {
       deployed.push(input);
       return Promise.reject(new LabError('cancelled', 'Cancelled.'));
