@@ -53,6 +53,7 @@ import { createWritingCoordinator } from '../features/trials/writing/writing-coo
 import { CaptureResults } from '../features/trials/capture-results.ts';
 import { IncidentRecorder } from '../core/labs/incidents.ts';
 import { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
+import { findReplacementWarning } from '../core/runs/snapshots/set-aside.ts';
 import { findSnapshotInProgress } from '../core/runs/snapshots/snapshot-in-progress.ts';
 import { buildInterruptedChangeWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
 import type { Warning } from '../../shared/model/warning.ts';
@@ -397,11 +398,14 @@ async function findChangeWarning(
   openChanges: OpenChanges,
   lab: string,
 ): Promise<Warning | null> {
-  if (await runs.isChangedByOtherProcess(lab, await engine.getForLab(lab))) return buildOtherProcessWarning(lab);
-  const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
-  if (openChange === null) return null;
+  const labEngine = await engine.getForLab(lab);
+  if (await runs.isChangedByOtherProcess(lab, labEngine)) return buildOtherProcessWarning(lab);
+  const findWarning = async () => {
+    const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
+    const replacement = await findReplacementWarning(labEngine, lab);
+    return replacement ?? (openChange && buildInterruptedChangeWarning(lab, openChange));
+  };
   // A change is also open while it runs, e.g. in this process. So it was only interrupted if no process is working on
-  // it.
-  const isStillRunning = await runs.isChangedByAnyProcess(lab, await engine.getForLab(lab));
-  return isStillRunning ? null : buildInterruptedChangeWarning(lab, openChange);
+  // it, and it has not ended meanwhile.
+  return (await findWarning()) === null || (await runs.isChangedByAnyProcess(lab, labEngine)) ? null : findWarning();
 }

@@ -11,6 +11,8 @@ export const genericWarnings: WarningCodes = {
   'challenge/running': 'A challenge hides all other warnings, and what the product reports.',
   'change/interrupted':
     'A change was interrupted between two steps that belong together. Finishing the lab completes it.',
+  'change/replacing':
+    'A replacement did not end. Finishing the new lab deletes the old one, which is still a snapshot.',
   'change/running': 'Another Quorate process is changing the lab, which is not complete yet.',
   'client/refused': 'A server refuses the login or the write of a client on another node.',
   'client/unreachable': 'A server works, but clients on other nodes cannot reach it.',

@@ -19,6 +19,7 @@ import { listTargetNodes } from '../../../shared/verdict/targets.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import { listForecastSentences, type ResizeForecast } from '../../../shared/model/resize-forecast.ts';
 import { readSecretOptions, type SecretOptions } from './secret-options.ts';
+import { findReplacementWarning } from '../../core/runs/snapshots/set-aside.ts';
 import { restoreLostSecrets } from '../../core/runs/recovery/lost-secrets.ts';
 
 /** The result that is printed for a node after each node action. */
@@ -191,6 +192,8 @@ export async function runFinishCommand(
 ): Promise<void> {
   await requireEngine(cli);
   const fromField = options.from === undefined ? {} : { from: parseFromOption(options.from) };
+  const replacement = await findReplacementWarning(await cli.engine.getForLab(lab), lab);
+  if (replacement !== null) await requireConsent(cli, options, `${replacement.message} Go on?`, 'Nothing was deleted.');
   await restoreLostSecrets(cli.engine, lab, await readSecretOptions(options));
   const { runId } = await withApproval(cli, options, () =>
     cli.client.call('lab.finish', { lab, form: options.form, ...fromField }),

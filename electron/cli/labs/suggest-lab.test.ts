@@ -1,12 +1,16 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
+import { findSetAsideSnapshot } from '../../core/runs/snapshots/record.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import type { EngineCliContext } from '../cli.ts';
 import { withLabSuggestion } from './suggest-lab.ts';
 
+vi.mock('../../core/runs/snapshots/record.ts', { spy: true });
+
 const engines = {
   getByTarget: () => Promise.resolve({ health: () => Promise.resolve() }),
   networks: { list: () => Promise.resolve([{ lab: 'demo' }, { lab: 'postgres-1' }]) },
+  getForLab: () => Promise.resolve({ snapshots: { list: () => Promise.resolve([]) } }),
 } as unknown as EngineCliContext['engine'];
 
 it('suggests the lab whose name is most like the unknown one', async () => {
@@ -15,6 +19,13 @@ it('suggests the lab whose name is most like the unknown one', async () => {
     message: 'There is no lab "dmeo".',
     fix: expect.stringMatching(/^Did you mean "demo"\? `quorate list`/),
     suggestion: 'demo',
+  });
+});
+
+it('names the way back to a lab whose replacement was interrupted', async () => {
+  vi.mocked(findSetAsideSnapshot).mockReturnValueOnce({ name: 'before-replace-1' } as never);
+  expect(await withLabSuggestion(createUnknownLabError('dmeo'), engines, ['dmeo'])).toMatchObject({
+    fix: 'It was being replaced. `quorate finish dmeo` brings it back.',
   });
 });
 

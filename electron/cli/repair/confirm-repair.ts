@@ -97,10 +97,10 @@ async function listWarnings(cli: CliContext, { view, actions, repair }: ChosenRe
   const { remedy, risk } = repair;
   const risks = risk === undefined ? [] : [risk];
   if (isNodeRemoval(remedy)) return risk === undefined ? [`The data of ${remedy.node} is deleted.`] : risks;
-  // The app shows what finishing a proof does in the warning beside the button.
+  // The app shows what finishing a proof or a replacement does in the warning beside the button.
   if (remedy.do === 'finish')
     return view.warnings.flatMap(({ code, message, fix = '' }) =>
-      code === 'proof/interrupted' ? `${message} ${fix}`.trim() : [],
+      code === 'proof/interrupted' || code === 'change/replacing' ? `${message} ${fix}`.trim() : [],
     );
   if (remedy.do !== 'action' || !needsConfirmation(remedy, actions)) return risks;
   const { action, node, settings = {} } = remedy;

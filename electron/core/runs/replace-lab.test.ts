@@ -68,7 +68,7 @@ it('keeps a new lab that works, although the old one cannot be deleted', async (
   const { backend, engine, read } = await setUp();
   vi.spyOn(engine.snapshots, 'remove').mockRejectedValueOnce(broken);
   expect((await backend.quorate(...replace)).error).toMatchObject({ reason: 'old-lab-remains' });
-  await backend.quorate('finish', 'a');
+  await backend.quorate('finish', 'a', '--yes');
   expect(await read()).toEqual(newLab);
 });
 
@@ -83,14 +83,22 @@ describe('with --keep, a failed new lab', () => {
 
   it('can be finished, which ends the replacement', async () => {
     const { backend, read } = await fail();
-    expect((await backend.quorate('finish', 'a')).error).toBeNull();
+    expect((await backend.quorate('finish', 'a', '--yes')).error).toBeNull();
     expect(await read()).toEqual(newLab);
+  });
+
+  it('is shown as unfinished, and finish asks before it deletes the old one', async () => {
+    const { backend, client, read } = await fail();
+    const { warnings } = await client.call('lab.inspect', { lab: 'a' });
+    expect(warnings.map(({ code }) => code)).toContain('change/replacing');
+    expect((await backend.quorate('finish', 'a')).stderr).toContain('deletes the old lab and its snapshots. Go on?');
+    expect((await read()).snapshots).toEqual(['before-replace-1', 'precious']);
   });
 
   it('names the way back if it cannot be finished either', async () => {
     const { backend, failOnce } = await fail();
     failOnce('start');
-    const { error } = await backend.quorate('finish', 'a');
+    const { error } = await backend.quorate('finish', 'a', '--yes');
     expect(error).toMatchObject({ fix: expect.stringContaining('quorate snapshot restore a before-replace-1') });
   });
 

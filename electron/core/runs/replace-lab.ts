@@ -36,6 +36,7 @@ export async function replaceLab(
       if (code !== 'input/unknown' || reason === 'lab-replaced') throw error;
     });
     if (started !== undefined) await followRun(started.runId, { phase, undoesFailure: false });
+    return started !== undefined;
   };
   if (runId !== null)
     await followRun(runId, { phase: 'old', undoesFailure: true }).catch((error: unknown) => {
@@ -50,20 +51,24 @@ export async function replaceLab(
     const wayBack = `${formatRestoreAdvice(lab, snapshot)} brings the old lab back.`;
     if (keepsFailedLab && toWireError(error).code !== 'cancelled')
       throw withOutcome(error, `The old ${lab} is kept as a snapshot.`, wayBack);
+    let hadNewLab: boolean;
     try {
-      await destroy('rollback');
+      hadNewLab = await destroy('rollback');
       await followRun((await client.call('lab.finish', { lab })).runId, { phase: 'rollback', undoesFailure: false });
     } catch (rollbackError) {
       throw withOutcome(error, `The old ${lab} is not back yet: ${toWireError(rollbackError).message}`, wayBack);
     }
-    throw withOutcome(error, `The old ${lab} is back, with its data and its snapshots.`);
+    // The advice of a run is about the new lab, which is gone.
+    const { code, message } = toWireError(error);
+    const outcome = `The old ${lab} is back, with its data and its snapshots.`;
+    throw withOutcome(hadNewLab ? new LabError(code, message, { ...toWireError(error), fix: '' }) : error, outcome);
   }
 }
 
 /** Appends the state of the old lab to an error. It replaces the text of a cancellation, which is about one run. */
 function withOutcome(cause: unknown, outcome: string, wayBack?: string): LabError {
-  const { code, message, ...details } = toWireError(cause);
-  const fix = [details.fix, wayBack].filter(Boolean).join(' ');
+  const { code, message, fix: advice, ...details } = toWireError(cause);
+  const fix = [wayBack, advice].filter(Boolean).join(' ');
   const text = `${code === 'cancelled' ? 'Cancelled.' : message.replace(/(?<![.!?])$/, '.')} ${outcome}`;
   return new LabError(code, text, { ...details, ...(fix !== '' && { fix }), cause });
 }

@@ -1,5 +1,7 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import { formatRestoreAdvice, setAsidePrefix } from '../../../../shared/model/snapshot.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
+import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import { fetchLabId, isOfEarlierLab } from '../../../engines/lab-id.ts';
 import { findUnsupportedFeature } from '../../../engines/unsupported-features.ts';
@@ -170,6 +172,22 @@ export async function planRestOfReplacement(
   const restore = await planRestore(deps, lab, snapshot.name);
   const steps = record.nodes.length === 0 ? [] : restore.steps;
   return thenRemoveSnapshot({ ...restore, steps, title: `Bring the old ${lab} back` });
+}
+
+/** Returns a warning if a new lab stands in place of an old one that is still kept, and that `finish` would delete. */
+export async function findReplacementWarning(
+  engine: Pick<Engine, 'snapshots' | 'networks'>,
+  lab: string,
+): Promise<Warning | null> {
+  const snapshot = findSetAsideSnapshot(await engine.snapshots.list(lab, { skipsSavedNodes: true }));
+  if (snapshot === undefined || snapshot.operationInProgress !== null) return null;
+  if (!isOfEarlierLab(readSavedLabId(parseSnapshotRecord(snapshot.record)), await fetchLabId(engine, lab))) return null;
+  const wayBack = `${formatRestoreAdvice(lab, snapshot.name)} brings the old lab back.`;
+  return {
+    code: 'change/replacing',
+    message: `The replacement of ${lab} has not run to its end. Finishing it deletes the old lab and its snapshots.`,
+    ...advise(lab, `${wayBack} To keep the new one`, { do: 'finish' }),
+  };
 }
 
 /** Names the way back to the old lab if the new one cannot be finished, e.g. because of a wrong parameter. */

@@ -12,6 +12,7 @@ export function withOpenRun(view: LabView, { observers }: Pick<PassContext, 'obs
   if (warning === undefined) return view.state === 'complete' ? { ...view, state: 'unknown' } : view;
   // The change of another process only needs a warning if it explains why the set-up is unfinished.
   if (warning === null || (warning.code === 'change/running' && view.state === 'complete')) return view;
-  const state = ['proof/interrupted', 'change/interrupted'].includes(warning.code) ? 'incomplete' : view.state;
+  const isIncomplete = ['proof/interrupted', 'change/interrupted', 'change/replacing'].includes(warning.code);
+  const state = isIncomplete ? 'incomplete' : view.state;
   return { ...view, state, warnings: [warning, ...view.warnings] };
 }
