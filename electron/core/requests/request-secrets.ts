@@ -18,8 +18,8 @@ import { separateSecrets, type SeparatedSecrets } from '../../lib/secrets/separa
 import { truncateUserInput } from './read-settings.ts';
 
 /**
- * Refuses what would silently leave a lab without its password: a secret that is empty or has no marker, and the dots
- * of a masked secret.
+ * Refuses what would silently leave a lab without its password: a secret that is empty or has no marker, a misspelt
+ * marker, and the dots of a masked secret.
  * @throws LabError 'input/*'
  */
 export function checkGivenSecrets(input: UserTexts, secrets: SecretValues = {}): void {
@@ -34,6 +34,11 @@ export function checkGivenSecrets(input: UserTexts, secrets: SecretValues = {}):
       throw new LabError('input/invalid', `The secret ${name} has no value.`, { field: 'secrets' });
   }
   mapUserTexts(input, (text, key, field) => {
+    if (/^<\s*secrets?\s*:[^<>]*>$/i.test(text) && listSecretNames(text).length === 0)
+      throw new LabError('input/invalid', `${key} has a misspelt marker of a secret.`, {
+        field,
+        fix: `Write ${formatSecretMarker('NAME')}, with a name of letters, digits, "_" and "-".`,
+      });
     if (!fillSecrets(text, secrets).includes(secretMask)) return text;
     throw new LabError('input/invalid', `${key} has the dots that Quorate shows in place of a secret.`, {
       field,
