@@ -417,7 +417,10 @@ export class Runs extends LiveRuns {
    * @throws LabError 'lab/busy' while a trial of any process would mistake the change for an effect of its faults
    */
   async refuseDuringTrial(lab: string): Promise<void> {
-    await this.deps.trials?.refuseWhileRunning(await this.getLabDeps(lab), lab);
+    const deps = await this.getLabDeps(lab);
+    await this.deps.trials?.refuseWhileRunning(deps, lab);
+    // A proof takes its snapshot before it counts as a trial.
+    await refuseDuringProof(deps.engine, lab, 'running');
   }
 
   /** Exports the deploy plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
