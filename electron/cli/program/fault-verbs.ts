@@ -100,7 +100,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
     );
   program
     .command('prove')
-    .description('test the headline: kill each node and zone while a client writes, and restore the lab afterwards')
+    .description('test the headline: kill each node and zone while a client writes, and bring each back')
     .argument('<lab>')
     .argument('[node...]', 'the nodes, roles or zones to kill; default: all')
     .option(

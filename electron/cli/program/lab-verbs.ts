@@ -97,7 +97,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
     );
   addSecretOptions(program.command('finish'), 'a secret of the lab that none of its nodes has any more')
     .description(
-      'complete an interrupted deploy or restore, with the actions in `then:` of its lab file, or restore a lab after an interrupted trial',
+      'complete an interrupted deploy, replacement or restore, with its `data` and `then:`, or end the faults of an interrupted trial',
     )
     .argument('<lab>')
     .option('--form', 'run the remaining steps of a cluster that you form by hand')
