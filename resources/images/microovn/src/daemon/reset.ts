@@ -1,4 +1,5 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stopClusterProcess } from './cluster-process.ts';
 import type { MicroOvnPaths } from './paths.ts';
@@ -9,8 +10,10 @@ export async function backUpNode(paths: MicroOvnPaths): Promise<void> {
   await supervisor.stop(...supervisor.allUnits);
   const backupFolder = join(paths.commonDir, `backup_${Math.floor(Date.now() / 1000)}`);
   mkdirSync(backupFolder, { recursive: true, mode: 0o700 });
+  // In a restored node, the folders are in a layer of the image, where overlayfs refuses a rename. `mv` then copies.
   for (const folder of [paths.dataDir, paths.logDir])
-    if (existsSync(folder)) renameSync(folder, join(backupFolder, folder === paths.dataDir ? 'data' : 'logs'));
+    if (existsSync(folder))
+      execFileSync('mv', [folder, join(backupFolder, folder === paths.dataDir ? 'data' : 'logs')]);
   makeFolders(paths);
 }
 
