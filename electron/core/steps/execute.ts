@@ -196,6 +196,7 @@ export async function undoExecution(
     const isReconnect = stepRecord.step.kind === 'node' && stepRecord.step.action === 'reconnect';
     // A completed reconnect is irreversible too, because clients may have reached the node since.
     if ((irreversible !== undefined || isReconnect) && stepRecord.state === 'done') break;
+    let isStillMember = false;
     try {
       if (needsUndo(stepRecord) && (await undoStep(stepRecord, execution))) {
         stepRecord.isUndone = true;
@@ -204,8 +205,11 @@ export async function undoExecution(
       }
     } catch (thrown) {
       failures.push({ step: stepRecord.step.id, why: record.secrets.mask(toWireError(thrown).message) });
+      isStillMember = stepRecord.step.kind === 'commands' && stepRecord.step.undoGuard !== undefined;
     }
     onChange();
+    // A node that could not leave keeps its container, so that `quorate finish` can complete its join.
+    if (isStillMember) break;
     if (irreversible !== undefined && !(await doesCommandSucceed(irreversible.noEffectCheck, execution))) break;
   }
   return failures;

@@ -362,6 +362,17 @@ it.each([
   expect(JSON.stringify(record.buildStepViews())).not.toContain(token);
 });
 
+it.each([{ exitCode: 137 }, { exitCode: 1, timedOut: true }])(
+  'does not call a step undone after %j',
+  async (answer) => {
+    const record = await run({ ...commands({ words: ['join'] }), undo: commands({ words: ['leave'] }).chains.flat() });
+    answers = [answer];
+    const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor } };
+    expect(await undoExecution(record, deps, () => undefined)).toHaveLength(1);
+    expect(record.buildStepViews()[0]?.state).toBe('done');
+  },
+);
+
 it('masks a secret in the fix of an error', async () => {
   answers = [{ stdout: token }];
   const record = await run(commands(add));

@@ -14,6 +14,8 @@ import { storeLabSecrets } from './make-nodes.ts';
 const commandTimeoutMs = 30_000;
 /** The timeout for recreating one container. */
 const creationTimeoutMs = 60_000;
+/** 128 plus the number of SIGKILL. */
+const killedExitCode = 137;
 
 /**
  * Undoes one step, according to its kind:
@@ -135,7 +137,8 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
 
 /**
  * Runs all undo commands, even if some fail, and shows their errors as the note of the step. Commands for nodes that do
- * not exist are skipped. The first harmful failure is thrown at the end. A node that is not running is always harmful.
+ * not exist are skipped. The first harmful failure is thrown at the end. A node that is not running is always harmful,
+ * and so is a command that was killed or has timed out.
  * @param isHarmlessFailure whether the output of a failed command only means that there was nothing to undo. If
  *   undefined, any output is harmless
  * @returns always true, which tells the caller that there was something to undo
@@ -174,10 +177,11 @@ export async function runUndoCommands(
     }
     const reason = result.timedOut
       ? `did not end within ${getUndoTimeoutMs(execution) / 1000} s`
-      : (result.stderr || result.stdout).trim();
+      : (result.stderr || result.stdout).trim() || `exit code ${result.exitCode}`;
     const failure = `${argv.join(' ')}: ${reason}`;
     failures.push(failure);
-    const isHarmless = isHarmlessFailure?.(reason) ?? true;
+    const wasCutShort = result.timedOut || result.exitCode === killedExitCode;
+    const isHarmless = !wasCutShort && (isHarmlessFailure?.(reason) ?? true);
     if (!isHarmless) firstHarmfulFailure ??= failure;
   }
   stepRecord.note = failures.join('\n');
