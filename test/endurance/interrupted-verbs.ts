@@ -172,7 +172,9 @@ export const scenariosByVerb: Readonly<Record<string, readonly Scenario[] | stri
   'do move-leader': [{ recipes: ['etcd'], run: action('move-leader', 'follower') }],
   'do fill': [{ recipes: ['etcd'], run: action('fill', null), after: only(action('free-space', null)) }],
   'do free-space': [{ recipes: ['etcd'], run: action('free-space', null) }],
-  'do add-workload': [{ recipes: ['microovn'], run: action('add-workload', 'follower') }],
+  'do add-workload': [
+    { recipes: ['microovn'], run: action('add-workload', 'follower', '--set', 'switch=ls0', '--set', 'name=extra') },
+  ],
   'do restore-chassis': [{ recipes: ['microovn'], run: action('restore-chassis', 'follower') }],
 
   kill: inject(onFollower('kill'), onLab('start')),
@@ -180,7 +182,10 @@ export const scenariosByVerb: Readonly<Record<string, readonly Scenario[] | stri
   restart: inject(onFollower('restart'), onLab('start')),
   pause: inject(onFollower('pause'), onLab('resume')),
   cut: inject(onFollower('cut'), onLab('reconnect')),
-  disk: inject(onFollower('disk', '--slow', '50ms'), onLab('heal')),
+  disk: inject(onFollower('disk', '--slow', '50ms'), onLab('heal')).map((scenario) => ({
+    ...scenario,
+    deployWith: ['--set', 'diskFaults=true'],
+  })),
   link: inject(({ name, leader, follower }) => ['link', name, leader, follower, '--delay', '20'], onLab('heal')),
   partition: inject(partition, onLab('heal')),
   start: end(onFollower('stop'), onLab('start')),
