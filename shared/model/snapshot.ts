@@ -58,3 +58,7 @@ export const setAsidePrefix = 'before-replace';
 /** Names both ways to restore a snapshot, as the subject of a sentence. */
 export const formatRestoreAdvice = (lab: string, name: string): string =>
   `Restoring the snapshot ${name}, in the app or with \`quorate snapshot restore ${lab} ${name}\`,`;
+
+/** Says how to roll back a replacement. @param name the snapshot of the old lab */
+export const formatRollbackAdvice = (lab: string, name: string): string =>
+  `${formatRestoreAdvice(lab, name)} brings the old lab back.`;

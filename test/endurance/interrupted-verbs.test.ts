@@ -100,7 +100,7 @@ describe.each(Object.entries(nodesByRecipe))('%s keeps every acknowledged write'
     const firstFinish = await runAndInterrupt(lab, finishArgs, { seed: `${seed} ${title} finish`, steps: undefined });
     await lab.atRest();
     let finish = firstFinish.exitCode === 0 ? firstFinish : await quorate(...finishArgs);
-    // Clients may have written to a new lab that cannot be finished, so `finish` only names the way back.
+    // Clients may have written to a new lab that cannot be finished, so `finish` only says how to roll back.
     const [, oldLab] = /`quorate snapshot restore \S+ (\S+)` brings the old lab back/.exec(finish.stderr) ?? [];
     if (scenario.mustFail === true && oldLab !== undefined)
       finish = await quorate('snapshot', 'restore', lab.name, oldLab, '--yes');

@@ -22,7 +22,7 @@ it('suggests the lab whose name is most like the unknown one', async () => {
   });
 });
 
-it('names the way back to a lab whose replacement was interrupted', async () => {
+it('says how to restore a lab whose replacement was interrupted', async () => {
   vi.mocked(findSetAsideSnapshot).mockReturnValueOnce({ name: 'before-replace-1' } as never);
   expect(await withLabSuggestion(createUnknownLabError('dmeo'), engines, ['dmeo'])).toMatchObject({
     fix: 'It was being replaced. `quorate finish dmeo` brings it back.',

@@ -5,7 +5,7 @@ import type { EngineCliContext } from '../cli.ts';
 import { readLabNames } from './lab-names.ts';
 
 /**
- * Adds the most similar name of a lab to an error about an unknown lab, or the way back to a lab that was set aside.
+ * Adds the most similar name of a lab to an error about an unknown lab, or how to restore a lab that was set aside.
  * Returns any other error unchanged.
  * @param typedNames the labs that the command line names
  */

@@ -95,7 +95,7 @@ describe('with --keep, a failed new lab', () => {
     expect((await read()).snapshots).toEqual(['before-replace-1', 'precious']);
   });
 
-  it('names the way back if it cannot be finished either', async () => {
+  it('says how to roll back if it cannot be finished either', async () => {
     const { backend, failOnce } = await fail();
     failOnce('start');
     const { error } = await backend.quorate('finish', 'a', '--yes');

@@ -1,6 +1,6 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import { formatRestoreAdvice } from '../../../shared/model/snapshot.ts';
+import { formatRollbackAdvice } from '../../../shared/model/snapshot.ts';
 import type { BackendClient } from '../../../shared/rpc/client.ts';
 
 /** How the caller of {@link replaceLab} takes part in it. */
@@ -48,15 +48,15 @@ export async function replaceLab(
     await followRun(deploy.runId, { phase: 'new', undoesFailure: !keepsFailedLab });
   } catch (error) {
     if (snapshot === null || toWireError(error).reason === 'old-lab-remains') throw error;
-    const wayBack = `${formatRestoreAdvice(lab, snapshot)} brings the old lab back.`;
+    const rollbackAdvice = formatRollbackAdvice(lab, snapshot);
     if (keepsFailedLab && toWireError(error).code !== 'cancelled')
-      throw withOutcome(error, `The old ${lab} is kept as a snapshot.`, wayBack);
+      throw withOutcome(error, `The old ${lab} is kept as a snapshot.`, rollbackAdvice);
     let hadNewLab: boolean;
     try {
       hadNewLab = await destroy('rollback');
       await followRun((await client.call('lab.finish', { lab })).runId, { phase: 'rollback', undoesFailure: false });
     } catch (rollbackError) {
-      throw withOutcome(error, `The old ${lab} is not back yet: ${toWireError(rollbackError).message}`, wayBack);
+      throw withOutcome(error, `The old ${lab} is not back yet: ${toWireError(rollbackError).message}`, rollbackAdvice);
     }
     // The advice of a run is about the new lab, which is gone.
     const { code, message } = toWireError(error);
@@ -66,9 +66,9 @@ export async function replaceLab(
 }
 
 /** Appends the state of the old lab to an error. It replaces the text of a cancellation, which is about one run. */
-function withOutcome(cause: unknown, outcome: string, wayBack?: string): LabError {
+function withOutcome(cause: unknown, outcome: string, rollbackAdvice?: string): LabError {
   const { code, message, fix: advice, ...details } = toWireError(cause);
-  const fix = [wayBack, advice].filter(Boolean).join(' ');
+  const fix = [rollbackAdvice, advice].filter(Boolean).join(' ');
   const text = `${code === 'cancelled' ? 'Cancelled.' : message.replace(/(?<![.!?])$/, '.')} ${outcome}`;
   return new LabError(code, text, { ...details, ...(fix !== '' && { fix }), cause });
 }

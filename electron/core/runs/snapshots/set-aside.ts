@@ -1,5 +1,5 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import { formatRestoreAdvice, setAsidePrefix } from '../../../../shared/model/snapshot.ts';
+import { formatRollbackAdvice, setAsidePrefix } from '../../../../shared/model/snapshot.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { Engine } from '../../../engines/engine.ts';
@@ -87,7 +87,7 @@ async function buildRecord(deps: RunsDeps, lab: string): Promise<SnapshotRecord>
   const destroyFirst = `destroy it first, in its menu or with \`quorate destroy ${lab}\``;
   const labState = await readLab(deps, lab).catch((cause: unknown) => {
     const { code, message } = toWireError(cause);
-    const fix = `To delete it without a way back: ${destroyFirst}`;
+    const fix = `To delete it for good: ${destroyFirst}`;
     throw new LabError(code, `${lab} cannot be kept until the new lab works. ${message}`, { fix, cause });
   });
   await refuseUnpersistedWrites(deps, labState, destroyFirst);
@@ -154,7 +154,7 @@ export async function planRestOfReplacement(
   const isGone = labId === null && nodes.length === 0;
   const isInterrupted = snapshot.operationInProgress !== null;
   if (!isGone && !isInterrupted && isOfEarlierLab(readSavedLabId(record), labId))
-    return withOldLabRemoval(deps, withWayBack(await planFinish(), snapshot.name));
+    return withOldLabRemoval(deps, withRollbackAdvice(await planFinish(), snapshot.name));
   // An incomplete snapshot is removed like any other.
   if (record === null || !isSnapshotComplete(snapshot) || !(isGone || isInterrupted)) return planFinish();
   const thenRemoveSnapshot = (plan: RunPlan) =>
@@ -182,21 +182,21 @@ export async function findReplacementWarning(
   const snapshot = findSetAsideSnapshot(await engine.snapshots.list(lab, { skipsSavedNodes: true }));
   if (snapshot === undefined || snapshot.operationInProgress !== null) return null;
   if (!isOfEarlierLab(readSavedLabId(parseSnapshotRecord(snapshot.record)), await fetchLabId(engine, lab))) return null;
-  const wayBack = `${formatRestoreAdvice(lab, snapshot.name)} brings the old lab back.`;
+  const rollbackAdvice = formatRollbackAdvice(lab, snapshot.name);
   return {
     code: 'change/replacing',
     message: `The replacement of ${lab} has not run to its end. Finishing it deletes the old lab and its snapshots.`,
-    ...advise(lab, `${wayBack} To keep the new one`, { do: 'finish' }),
+    ...advise(lab, `${rollbackAdvice} To keep the new one`, { do: 'finish' }),
   };
 }
 
-/** Names the way back to the old lab if the new one cannot be finished, e.g. because of a wrong parameter. */
-function withWayBack(plan: RunPlan, snapshot: string): RunPlan {
+/** Says how to restore the old lab if the new one cannot be finished, e.g. because of a wrong parameter. */
+function withRollbackAdvice(plan: RunPlan, snapshot: string): RunPlan {
   const { lab, planNext } = plan;
-  const wayBack = `${formatRestoreAdvice(lab, snapshot)} brings the old lab back.`;
+  const rollbackAdvice = formatRollbackAdvice(lab, snapshot);
   return {
     ...plan,
-    getFailureAdvice: async () => [await plan.getFailureAdvice?.(), wayBack].filter(Boolean).join(' '),
-    ...(planNext && { planNext: async () => withWayBack(await planNext(), snapshot) }),
+    getFailureAdvice: async () => [await plan.getFailureAdvice?.(), rollbackAdvice].filter(Boolean).join(' '),
+    ...(planNext && { planNext: async () => withRollbackAdvice(await planNext(), snapshot) }),
   };
 }
