@@ -8,6 +8,9 @@ import type { SnapshotId } from './found-resources.ts';
 /** Returns the name of the volume that represents a snapshot and stores its record. */
 export const getRecordVolumeName = ({ lab, name }: SnapshotId) => `${lab}.snapshot.${name}`;
 
+/** Returns the name of the volume that holds a snapshot's record while that is being replaced. */
+export const getInterimRecordVolumeName = ({ lab, name }: SnapshotId) => `${lab}.record.${name}`;
+
 /** Returns the name of a snapshot's copy of a node's volume. */
 export const getSavedVolumeName = (volume: string, { name }: SnapshotId) => `${volume}.snapshot.${name}`;
 

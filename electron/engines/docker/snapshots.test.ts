@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { DockerApi, DockerRequest } from './api.ts';
 import { EngineTimeoutError } from './errors.ts';
-import { listSnapshots } from './snapshots.ts';
+import { listSnapshots, replaceSnapshotRecord } from './snapshots.ts';
 import { labelKeys } from '../labels.ts';
 
 const labels = { [labelKeys.snapshotLab]: 'a', [labelKeys.snapshot]: 'first' };
@@ -39,4 +39,21 @@ it('lists a snapshot that cannot be measured', async () => {
     throw new EngineTimeoutError(purpose, 10_000);
   });
   expect(await listSnapshots(api, 'a', { measuresVolumes: true })).toMatchObject(unmeasured);
+});
+
+it.for([0, 1, 2, 3])('keeps a record if its replacement ends after %i changes, and can repeat it', async (changes) => {
+  const volumes = new Map<string, object>([['a.snapshot.first', { ...labels, [labelKeys.snapshotRecord]: 'old' }]]);
+  let changesLeft = changes;
+  const api = scriptedDocker(async ({ method, path, body }: DockerRequest) => {
+    if (method === 'GET') return { Volumes: [...volumes].map(([Name, Labels]) => ({ Name, Labels })) };
+    if (changesLeft-- === 0) throw new Error('killed');
+    const { Name = '', Labels = {} } = (body ?? {}) as { Name?: string; Labels?: object };
+    return method === 'DELETE' ? volumes.delete(path.replace('/volumes/', '')) : volumes.set(Name, Labels);
+  });
+  const replace = () => replaceSnapshotRecord(api, { lab: 'a', name: 'first' }, 'new');
+  const readRecord = async () => (await listSnapshots(api, 'a', { skipsSavedNodes: true }))[0]?.record;
+  await expect(replace()).rejects.toThrow('killed');
+  expect(await readRecord()).toMatch(/old|new/);
+  await replace();
+  expect([await readRecord(), ...volumes.keys()]).toEqual(['new', 'a.snapshot.first']);
 });

@@ -9,7 +9,13 @@ import { createVolume, removeVolume, listLabVolumes } from './volumes.ts';
 import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
 import { buildSnapshotLabels, labelKeys } from '../labels.ts';
-import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
+import {
+  getRecordVolumeName,
+  getSavedImageTag,
+  getSavedVolumeName,
+  getInterimRecordVolumeName,
+  getSnapshotMarkerName,
+} from '../snapshot-names.ts';
 
 /**
  * Snapshots on Docker and Podman. A snapshot consists of these parts, which are found by their labels:
@@ -30,20 +36,24 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
   const existing = await listSnapshots(api, snapshot.lab);
   if (existing.some(({ name }) => name === snapshot.name))
     throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
-  await createRecordVolume(api, snapshot, record);
+  await createRecordVolume(api, getRecordVolumeName(snapshot), snapshot, record);
 }
 
-/** Replaces a snapshot's record. The labels of a volume cannot be changed, so the volume is created again. */
+/**
+ * Replaces a snapshot's record. The labels of a volume cannot be changed, so the volume is created again. Another one
+ * has the record meanwhile, so that an interruption leaves the snapshot with the old record or the new one.
+ */
 export async function replaceSnapshotRecord(api: DockerApi, snapshot: SnapshotId, record: string): Promise<void> {
-  await removeVolume(api, getRecordVolumeName(snapshot));
-  await createRecordVolume(api, snapshot, record);
+  const { volumes } = await listSnapshotParts(api, snapshot.lab, /* withImages */ false);
+  const [usual, interim] = [getRecordVolumeName(snapshot), getInterimRecordVolumeName(snapshot)];
+  if (!volumes.some(({ Name: name }) => name === interim)) await createRecordVolume(api, interim, snapshot, record);
+  await removeVolume(api, usual);
+  await createRecordVolume(api, usual, snapshot, record);
+  await removeVolume(api, interim);
 }
 
-const createRecordVolume = (api: DockerApi, snapshot: SnapshotId, record: string): Promise<unknown> =>
-  createVolume(api, getRecordVolumeName(snapshot), {
-    ...buildSnapshotLabels(snapshot),
-    [labelKeys.snapshotRecord]: record,
-  });
+const createRecordVolume = (api: DockerApi, name: string, snapshot: SnapshotId, record: string): Promise<void> =>
+  createVolume(api, name, { ...buildSnapshotLabels(snapshot), [labelKeys.snapshotRecord]: record });
 
 /**
  * Lists the snapshots of one lab or all labs, by grouping their labelled volumes and images.
@@ -126,10 +136,9 @@ export async function removeSnapshot(
     // it.
     if (image.ParentId) await removeUnusedDisk(api, image.ParentId);
   }
-  const names = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot)).map(({ Name: name }) => name);
-  const recordVolumeName = getRecordVolumeName(snapshot);
-  const otherVolumeNames = names.filter((name) => name !== recordVolumeName);
-  for (const name of [...otherVolumeNames, recordVolumeName]) await removeVolume(api, name);
+  const volumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
+  const hasRecord = (volume: VolumeInspectInfo) => Number(findRecord([volume]) !== null);
+  for (const { Name: name } of volumes.toSorted((a, b) => hasRecord(a) - hasRecord(b))) await removeVolume(api, name);
 }
 
 /**
