@@ -2,9 +2,10 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { expectWrites } from './expect-safe.ts';
 import { deployLabWithFiles } from './lab-with-files.ts';
 import { quorateOk } from './operated-lab.ts';
-import { buildCli } from './quorate.ts';
+import { buildCli, quorate, startQuorate } from './quorate.ts';
 import { getLocalRowCommands } from './recipe-rows.ts';
 import { findRows, RowWriter } from './row-writer.ts';
+import { until } from './until.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -36,3 +37,39 @@ test.for([
   await lab.load(earlierData, '--yes');
   expectWrites(findMissing([...rowsAfterLoad, ...(await readRows())])).toEqual([]);
 });
+
+test.for([
+  ['ovn-raft', '3'],
+  ['microovn', '1'],
+  ['ovn-active-backup', '2'],
+  ['postgres', '1'],
+  ['valkey', '3'],
+] as const)('the earlier data of %s has the writes after its backup, also after kill -9', async ([recipe, nodes]) => {
+  const lab = await deployLabWithFiles(`last-writes-${recipe}`, recipe, '--nodes', nodes);
+  const readRows = async () => findRows(await lab.read('node-1', getLocalRowCommands(recipe).read));
+  const writer = new RowWriter(lab.name, recipe);
+  await writer.write(1);
+  await quorateOk('data', 'save', lab.name, lab.path('saved'));
+  for (const isKilled of [false, true]) {
+    // The switch waits for this lock, which it takes after the backup.
+    await lab.run('all', 'setsid -f flock /var/tmp sleep 301 &>/dev/null');
+    const { child, ended } = startQuorate(['data', 'load', lab.name, lab.path('saved'), '--yes', '--json']);
+    await until(async () => (await lab.run('all', 'pgrep -f "^flock --close /var/tmp " || :')).match(/\d\d+/));
+    await writer.write(2);
+    if (isKilled) child.kill('SIGKILL');
+    await lab.run('all', 'pkill -fx "sleep 301"');
+    const { stdout } = await ended;
+    const [earlierData = ''] = /\/[^\s"]+\.db/.exec(isKilled ? await finish(lab.name) : stdout) ?? [];
+    const lastRows = writer.acknowledged.slice(-2);
+    expect(await readRows()).not.toContain(lastRows[0]);
+    await lab.run('all', '! ls /var/tmp/quorate-replaced.*');
+    expect((await lab.load(earlierData, '--yes')).notes.join()).not.toContain('last writes');
+    expectWrites(await readRows()).toEqual(expect.arrayContaining(writer.acknowledged));
+  }
+});
+
+async function finish(lab: string): Promise<string> {
+  const { exitCode, stdout, stderr } = await quorate('finish', lab);
+  expect(exitCode, stderr).toBe(0);
+  return stdout + stderr;
+}

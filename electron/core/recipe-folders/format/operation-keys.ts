@@ -77,7 +77,7 @@ export const dataScriptsShape: YamlShape<FileData> = section('`data`', {
   ),
   load: required(
     scriptShape,
-    'Replaces the data atomically. If it fails, it must have changed nothing, unless its exit code is above 127. With `$add`, it must keep what clients write meanwhile, or fail. It can leave the data as it was at the switch in `$work/replaced`, which Quorate then keeps in place of the file of `save`. With `switch`, it runs on every member with the same `$loadId`, and only prepares the switch. The members get the file `$work/prepared` if an earlier script has written it.',
+    'Replaces the data atomically. If it fails, it must have changed nothing, unless its exit code is above 127. With `$add`, it must keep what clients write meanwhile, or fail. It should leave the data as it was at the switch in `$work/replaced`, which Quorate then keeps in place of the file of `save`. An empty file says that no client has written since `save`. With `switch`, it runs on every member with the same `$loadId`, and only prepares the switch. The members get the file `$work/prepared` if an earlier script has written it.',
   ),
   discard: optional(
     scriptShape,

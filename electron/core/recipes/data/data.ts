@@ -26,6 +26,8 @@ export interface RecipeData {
    * steps of that replacement, which can also complete an interrupted load.
    */
   readonly planSwitchToStagedData?: (lab: LabContext) => readonly Step[];
+  /** Turns the file in {@link getReplacedDataPath} into a backup, if it has another format. @throws LabError */
+  readonly convertReplacedData?: (content: ByteChunks) => Promise<ByteChunks>;
 }
 
 /** A workspace (temporary folder) on the server that accepts writes, and the means to run commands there. */
@@ -62,9 +64,9 @@ export interface LoadContext {
   readonly writableNode: string;
   /**
    * The file on this computer that backs up the data which the load replaces. It must be written before anything is
-   * replaced. A later write replaces its contents.
+   * replaced. Its `id` is for {@link getReplacedDataPath}.
    */
-  readonly backupFile: { write(content: ByteChunks): Promise<void> };
+  readonly backupFile: { readonly id: string; write(content: ByteChunks): Promise<void> };
   /** Opens another workspace, which is closed at the end of the load. */
   openWorkspace(node: string): Promise<DataWorkspace>;
   /**
@@ -97,6 +99,13 @@ export interface DataLoad {
 
 /** The timeout of one command that reads or writes all data. */
 export const dataTimeoutMs = 2 * 60 * 60_000;
+
+/**
+ * Returns the path at which a load leaves the data as it was at the switch, in the node that accepted writes. An empty
+ * file says that no client has written since the backup. It is outside the workspace, so that `quorate finish` can still
+ * fetch it if Quorate is killed. Each load first removes those of earlier ones.
+ */
+export const getReplacedDataPath = (backupId: string): string => `/var/tmp/quorate-replaced.${backupId}`;
 
 /** Wraps a load command in a lock, because an earlier load can still be running in the node if Quorate was killed. */
 export const withLoadLock = (command: NodeCommand): NodeCommand => ({

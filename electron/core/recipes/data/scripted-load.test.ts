@@ -39,9 +39,8 @@ const workspaceOn = (node: string) =>
   }) as unknown as DataWorkspace;
 
 /** Only the script `load` can fail. */
-const operatorWith = (loadExitCode: number, output = '') =>
+const operatorWith = (loadExitCode: number) =>
   ({
-    run: async () => output,
     attempt: async ({ words }: NodeCommand) => ({
       exitCode: JSON.stringify(words).includes(onWriter.load) ? loadExitCode : 0,
       stdout: '',
@@ -66,7 +65,7 @@ const plan = async (scripts: DataScripts, lab = labWith(), context: Partial<Load
   (await check(scripts)).plan({
     lab,
     writableNode: 'node-1',
-    backupFile: { write: ignore },
+    backupFile: { id: '7', write: ignore },
     openWorkspace: async (node) => workspaceOn(node),
     reportFindings: () => {},
     recordReplacementBegun: ignore,
@@ -89,14 +88,18 @@ it.for([
   expect(records.at(-1)).toBe(hasBegun);
 });
 
-it.for([
-  ['', ['cat /data/own/save/file']],
-  ['found', ['cat /data/own/save/file', 'cat /data/own/work/replaced']],
-] as const)('keeps the data of the switch if the script has left it (%s)', async ([output, sources]) => {
-  const written: unknown[] = [];
-  const backupFile = { write: async (content: unknown) => void written.push(content) };
-  await runAll(await plan(onWriter, labWith(), { backupFile }), operatorWith(0, output));
-  expect(written.flat()).toEqual(sources);
+it('has only the node that accepts writes keep the data of the switch', async () => {
+  const kept: unknown[] = [];
+  const attempt = async ({ node, environment }: NodeCommand) => {
+    if (environment?.['loadId'] !== undefined) kept.push([node, environment['QUORATE_REPLACED']]);
+    return { exitCode: 0, stdout: '', stderr: '' };
+  };
+  await runAll(await plan({ ...onWriter, planSwitchToStagedData: () => [] }), { attempt } as unknown as Operator);
+  expect(kept).toEqual([
+    ['node-1', '/var/tmp/quorate-replaced.7'],
+    ['node-2', undefined],
+    ['node-3', undefined],
+  ]);
 });
 
 it.for<Partial<NodeView>>([{ cut: true }, { state: 'paused' }, { state: 'stopped' }])(

@@ -1,15 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import { LabError, toWireError } from '../../../../shared/errors.ts';
+import { LabError } from '../../../../shared/errors.ts';
 import { formatDataCounts, type DataCount } from '../../../../shared/model/data.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { waitForAllResults } from '../../../lib/wait-for-all.ts';
 import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
 import type { Step } from '../../steps/step.ts';
-import { nodeCommand } from '../commands.ts';
 import { requireView } from '../lab-objects.ts';
 import type { LabContext } from '../lab.ts';
 import { commandNotFoundExitCode } from './commands.ts';
-import { dataTimeoutMs, type DataLoad, type DataServer, type LoadContext } from './data.ts';
+import { dataTimeoutMs, getReplacedDataPath, type DataLoad, type DataServer, type LoadContext } from './data.ts';
 import { parseDataDescription } from './description.ts';
 import { attemptScript, requireSuccess, getScriptFilePath, type DataScripts, type ScriptCall } from './scripts.ts';
 
@@ -72,10 +71,11 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     isDirect ? `Load ${name}` : `Prepare ${name} on each member`,
     async (server) => {
       const loadId = randomUUID().slice(0, 8);
-      const call = { scriptName: 'load', environment: { ...environment, loadId } } as const;
       const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
         const target = { ...server, workspace: targetWorkspace };
-        const result = await attemptScript(scripts, target, { ...call, ...input });
+        const keep = targetWorkspace.node === writableNode && { QUORATE_REPLACED: getReplacedDataPath(backupFile.id) };
+        const call = { scriptName: 'load', environment: { ...environment, loadId, ...keep }, ...input } as const;
+        const result = await attemptScript(scripts, target, call);
         // The script is atomic, so if it fails by itself (codes 1 to 127), it has changed nothing. Higher codes mean
         // that a signal killed it, possibly after it had replaced the data.
         const hasChangedNothing = result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode;
@@ -86,20 +86,14 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
       await context.recordReplacementBegun(isDirect);
       const [output = ''] = await waitForAllResults(targets.map(loadOn));
       context.reportFindings(parseDataDescription(output));
-      if (isDirect) await updateBackup(server, context);
-      else await context.recordReplacementBegun(true);
+      if (!isDirect) await context.recordReplacementBegun(true);
       return formatDataCounts(counts);
     },
   );
-  const switchSteps =
-    scripts.planSwitchToStagedData === undefined
-      ? []
-      : [
-          ...scripts.planSwitchToStagedData(lab).map((step) => ({ ...step, id: `switch:${step.id}` })),
-          buildStep('keep-replaced', 'Add the last writes to the saved data', (server) =>
-            updateBackup(server, context),
-          ),
-        ];
+  const switchSteps = (scripts.planSwitchToStagedData?.(lab) ?? []).map((step) => ({
+    ...step,
+    id: `switch:${step.id}`,
+  }));
   return {
     prepare: scripts.prepare === null ? [backUpStep] : [prepareStep, backUpStep],
     replace: [replaceStep, ...switchSteps],
@@ -110,23 +104,6 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
 /** A workspace in which the `load` script runs. Without `inputFile`, the script gets the user's files. */
 interface LoadTarget extends Pick<ScriptCall, 'inputFile'> {
   readonly workspace: DataWorkspace;
-}
-
-/**
- * Replaces the backup with `$work/replaced`, if the `load` script has left that file. It has the data as it was at the
- * switch, whereas the backup lacks what clients have written since `save`. The load has succeeded by now, so a failure
- * becomes a note of its result.
- */
-async function updateBackup({ workspace, operator, signal }: DataServer, context: LoadContext): Promise<void> {
-  const file = `${workspace.folder}/own/work/replaced`;
-  try {
-    const look = workspace.scriptCommand('run', `[ ! -e ${file} ] || echo found`);
-    if ((await operator.run(nodeCommand(workspace.node, ...look))).includes('found'))
-      await context.backupFile.write(workspace.streamScriptOutput(`cat ${file}`, signal));
-  } catch (error) {
-    const note = `The earlier data may lack the last writes before the switch: ${toWireError(error).message}`;
-    context.reportFindings({ ...parseDataDescription(''), notes: [note] });
-  }
 }
 
 /**

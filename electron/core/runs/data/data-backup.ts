@@ -18,8 +18,9 @@ export class DataBackup {
   constructor(
     private readonly stateFolder: string,
     private readonly lab: string,
+    readonly id: string = String(Date.now()),
   ) {
-    this.path = join(getBackupFolder(stateFolder), `${lab}-${Date.now()}.db`);
+    this.path = join(getBackupFolder(stateFolder), `${lab}-${id}.db`);
   }
 
   /** Writes the backup atomically: the file appears only when it is complete. @throws LabError */

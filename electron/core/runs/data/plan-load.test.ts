@@ -44,7 +44,7 @@ it('takes no file for a lab whose clients cannot write, but still opens it for a
 });
 
 it('refuses a checked file if the lab has become unwritable since the check', async () => {
-  const checked = { preview: parseDataDescription(''), plan: () => ({}) };
+  const checked = { preview: parseDataDescription(''), plan: () => ({ replace: [] }) };
   const load = async (database: DatabaseView) => {
     const transfer = { inputNamesText: 'shop.db', request, checkedLoad: checked } as unknown as DataTransfer;
     return planLoad(await backendWith(database), transfer, { ignoreErrors: false, stateFolder: 'unused' });

@@ -5,15 +5,16 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
 import { readLabId } from '../../../engines/lab-id.ts';
-import { withFindings } from '../../recipes/data/description.ts';
+import { parseDataDescription, withFindings } from '../../recipes/data/description.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { getNodeChangeTime, listContainerIds } from '../recovery/open-changes.ts';
+import { getNodeChangeTime, listContainerIds, type OpenLoad } from '../recovery/open-changes.ts';
 import type { ConductedRun, RunPlan } from '../run-plan.ts';
 import { DataBackup } from './data-backup.ts';
 import { findDatabase } from './find-database.ts';
+import { buildKeepLastWritesStep } from './last-writes.ts';
 import { buildLoadRun } from './load.ts';
 import { requireDataSupport, findNodeWithAllWrites, refuseDataLoss, refuseUnwritable } from './refusals.ts';
 import { requireEarlierResult, type DataTransfer } from './transfer.ts';
@@ -49,7 +50,7 @@ export async function planLoad(
   const unfinishedLoadRecord = {
     title: run.title,
     containers: listContainerIds(lab.resources),
-    rest: { do: 'load-data', starts: listNodeStarts(lab.resources) },
+    rest: { do: 'load-data', starts: listNodeStarts(lab.resources), backup: { id: backup.id, node: writableNode } },
   } as const;
   let result: LoadResult = { ...checkedFiles.preview, earlierData: backup.path };
   let hasReplacementBegun = false;
@@ -75,7 +76,17 @@ export async function planLoad(
     await deps.openChanges?.remove(run.lab);
   };
   const progress = { hasBegun: () => hasReplacementBegun, onReplaced };
-  const loadRun = buildLoadRun(load, dataSupport.database, requireView(lab), { backup, progress });
+  // A load that adds replaces no write.
+  const onIncomplete = (note: string) => {
+    if (!transfer.request.add) result = withFindings(result, { ...parseDataDescription(''), notes: [note] });
+  };
+  const keepStep = buildKeepLastWritesStep(deps, lab.resources, writableNode, {
+    recipeData: dataSupport,
+    backup,
+    onIncomplete,
+  });
+  const loadWithBackup = { ...load, replace: [...load.replace, keepStep] };
+  const loadRun = buildLoadRun(loadWithBackup, dataSupport.database, requireView(lab), { backup, progress });
   let isLoaded = false;
   const conduct: ConductedRun['conduct'] = async (conductor) => {
     try {
@@ -125,12 +136,22 @@ const listNodeStarts = ({ nodes }: FoundResources): (number | null)[] =>
 export async function planRestOfLoad(
   deps: RunsDeps,
   lab: string,
-  { title, starts }: { readonly title: string; readonly starts?: readonly (number | null)[] | undefined },
+  { title, starts, backup }: OpenLoad & { readonly title: string },
   planStart: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const { recipe, ...labState } = await readLab(deps, lab);
   const nodesNotRunning = labState.resources.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
-  const { database, planSwitchToStagedData } = requireDataSupport(recipe, lab);
+  const recipeData = requireDataSupport(recipe, lab);
+  const { database, planSwitchToStagedData } = recipeData;
+  const keepSteps =
+    backup === undefined || deps.stateFolder === undefined
+      ? []
+      : [
+          buildKeepLastWritesStep(deps, labState.resources, backup.node, {
+            recipeData,
+            backup: new DataBackup(deps.stateFolder, lab, backup.id),
+          }),
+        ];
   const forgetUnfinishedLoad = async () => deps.openChanges?.remove(lab);
   const plan = { kind: 'finish', lab, title, replan: keepSameSteps, closeTerminals: closeNoTerminals } as const;
   if (planSwitchToStagedData !== undefined) {
@@ -154,7 +175,7 @@ export async function planRestOfLoad(
           note(`clients may have written since. If ${lab} has its earlier data, load the files again`);
         },
       };
-      return { ...plan, steps: [leaveOut], planNext: planStart };
+      return { ...plan, steps: [...keepSteps, leaveOut], planNext: planStart };
     }
   }
   const unmet = (view: LabView) =>
@@ -169,6 +190,7 @@ export async function planRestOfLoad(
       unmet,
       exportedCommands: [],
     },
+    ...keepSteps,
   ];
   const onDone = async () => {
     if (planSwitchToStagedData !== undefined) await deps.openChanges?.removeDueData(lab, readLabId(labState.resources));

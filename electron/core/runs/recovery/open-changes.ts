@@ -58,6 +58,17 @@ const nodeMoveSchema = v.object({
 /** The move of a node to another image, with its files. */
 export type NodeMove = v.InferOutput<typeof nodeMoveSchema>;
 
+const loadSchema = v.object({
+  do: v.literal('load-data'),
+  /** The {@link getNodeChangeTime} of each of the record's `containers`. */
+  starts: v.optional(v.array(v.nullable(v.number()))),
+  /** The backup of the earlier data, and the node in which the load leaves the last writes for it. */
+  backup: v.optional(v.object({ id: v.pipe(v.string(), v.digits()), node: v.string() })),
+});
+
+/** A load of data whose switch has begun. */
+export type OpenLoad = v.InferOutput<typeof loadSchema>;
+
 const openChangeSchema = v.object({
   /** The title of the change's run. */
   title: v.string(),
@@ -90,8 +101,7 @@ const openChangeSchema = v.object({
       gaveUp: stringList,
       settings: v.optional(v.record(v.string(), v.union([v.string(), v.number(), v.boolean()]))),
     }),
-    /** `starts` has the {@link getNodeChangeTime} of each of `containers`. */
-    v.object({ do: v.literal('load-data'), starts: v.optional(v.array(v.nullable(v.number()))) }),
+    loadSchema,
     /** This record never applies. The restore's marker in the engine says that it is unfinished. */
     v.object({ do: v.literal('restore-snapshot') }),
     nodeMoveSchema,

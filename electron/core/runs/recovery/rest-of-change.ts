@@ -55,9 +55,7 @@ export async function planRestOfChange(
         settings: remainingWork.settings,
       });
     case 'load-data':
-      return planRestOfLoad(deps, lab, { title, starts: remainingWork.starts }, () =>
-        plans.finish(lab, firstFollowUpNumber),
-      );
+      return planRestOfLoad(deps, lab, { title, ...remainingWork }, () => plans.finish(lab, firstFollowUpNumber));
     case 'move-node':
       return planRestOfMove(deps, lab);
     default:

@@ -14,8 +14,12 @@ export const hasLoadedMarker = (globalRow: OvsdbRow | undefined): boolean =>
 /** Returns the row of NB_Global without the marker. */
 export const removeLoadedMarker = (globalRow: OvsdbRow): OvsdbRow => replaceMarker(globalRow, []);
 
-/** Returns the row of NB_Global with the marker. */
-export const addLoadedMarker = (globalRow: OvsdbRow): OvsdbRow => replaceMarker(globalRow, [[markerKey, 'true']]);
+/** Returns the row of NB_Global with the marker, whose value tells one load from another. */
+export const addLoadedMarker = (globalRow: OvsdbRow, loadId: string): OvsdbRow =>
+  replaceMarker(globalRow, [[markerKey, loadId]]);
+
+/** Returns the marker as it stands in a database file. */
+export const formatLoadedMarker = (loadId: string): string => JSON.stringify([markerKey, loadId]);
 
 /** Returns the row with `markerEntries` in place of any marker in its `external_ids`. */
 function replaceMarker(globalRow: OvsdbRow, markerEntries: readonly (readonly [string, string])[]): OvsdbRow {

@@ -1,15 +1,11 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readSetColumn, readMapColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
 import { northboundFile } from '../../../../test/fakes/products/northbound-files.ts';
 import type { OvsdbContents } from './contents.ts';
-import { hasLoadedMarker } from './loaded-marker.ts';
-import { adaptFileToLab, buildSpooledInputScript, northboundData } from './northbound-data.ts';
+import { addLoadedMarker } from './loaded-marker.ts';
+import { adaptFileToLab, northboundData } from './northbound-data.ts';
 import { parseOvsdbFile } from './read-database.ts';
 import type { DataServer } from '../../../core/recipes/data/data.ts';
 
@@ -62,7 +58,7 @@ describe('the file of a real site', () => {
     const { contents } = adaptFileToLab(lab(), site);
     const [global] = all(contents, 'NB_Global');
     expect(contents.rows('Connection')).toEqual(lab().rows('Connection'));
-    expect([readSetColumn(global?.['connections']).length, hasLoadedMarker(global)]).toEqual([1, true]);
+    expect(readSetColumn(global?.['connections'])).toHaveLength(1);
     expect(optionsOf(contents)).toEqual({
       mac_prefix: 'f2:93:5d',
       northd_probe_interval: '1000',
@@ -157,6 +153,7 @@ const dataInput = { fileNamesText: 'nb.db', addsToExistingData: false, requireMe
 
 it('saves neither the rows of test clients nor the mark of a load', async () => {
   const { contents } = adaptFileToLab(lab(), site);
+  contents.editRows('NB_Global', (row) => addLoadedMarker(row, '1'));
   contents.rows('DNS').set('test', { external_ids: map({ 'quorate-canary': 'a' }) });
   contents.rows('DNS').set('own', { records: map({ web: '10.1.0.11' }) });
   const { content } = await northboundData({ idleMiB: 0 }).save(
@@ -181,20 +178,4 @@ it('expects more memory for more ports, for a large set of addresses, and for wh
     256,
   );
   expect(await needs({ Address_Set: { a: { addresses: ['set', numbers(60_000)] } } })).toBeGreaterThan(80);
-});
-
-it('restores nothing of an input that ends early, and leaves no file', ({ skip }) => {
-  skip(process.platform !== 'linux', 'nodes have GNU stat');
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-input-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const given = (input: string) => {
-    const env = { ...process.env, TMPDIR: folder };
-    const { status, stdout } = spawnSync('sh', ['-c', buildSpooledInputScript(['cat'], 5)], {
-      input,
-      env,
-      timeout: 20_000,
-    });
-    return [status, stdout.toString()];
-  };
-  expect([given('whole'), given('who'), readdirSync(folder)]).toEqual([[0, 'whole'], [1, ''], []]);
 });

@@ -1,7 +1,8 @@
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { formatDataCounts, type OmittedData } from '../../../../shared/model/data.ts';
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   withLoadLock,
@@ -17,8 +18,11 @@ import { buildOvsdbDumpArgv } from '../ovsdb-replica-comparer.ts';
 import type { OvnProgramPrefix } from '../workloads/workload.ts';
 import type { OvsdbContents } from './contents.ts';
 import { fetchNorthboundFile } from './fetch-file.ts';
+import { addLoadedMarker } from './loaded-marker.ts';
 import { parseLabBackup, parseUserNorthbound, type NorthboundFile } from './read-northbound.ts';
 import { isClusteredFile } from './records.ts';
+import { parseOvsdbFile } from './read-database.ts';
+import { buildRestoreScript } from './restore-script.ts';
 import type { LabConfig } from '../../../../shared/model/request.ts';
 import { replaceSiteSettings } from './site-settings.ts';
 import { countNorthboundObjects, estimateLoadMemoryMiB } from './size.ts';
@@ -29,23 +33,12 @@ interface NorthboundDataOptions {
   /** The memory that a node uses with an empty Northbound. */
   readonly idleMiB: number;
   readonly socketPath?: string;
+  readonly databaseFile?: string;
   readonly programPrefix?: OvnProgramPrefix;
 }
 
 /** The timeout of the restore transaction, and separately of the wait for ovn-northd. */
 const timeoutSeconds = 300;
-
-/**
- * Builds a shell script that copies its standard input to a temporary file, and runs `argv` with that file as input,
- * because `ovsdb-client restore` cannot read a pipe.
- * - The file is opened for writing (descriptor 3) and reading (4) and then unlinked, so it disappears however the
- *   command exits.
- * - Its size must be `expectedBytes`. If Quorate is killed, the input ends early, and a truncated backup would empty
- *   the database.
- * - The command comes first in the script, since screens truncate long lines.
- */
-export const buildSpooledInputScript = (argv: readonly string[], expectedBytes: number) =>
-  `load() { exec ${formatShellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${expectedBytes} && load <&4`;
 
 const northdTimeoutExplanation = {
   message: 'ovn-northd has not confirmed that the Southbound has the new network.',
@@ -68,6 +61,7 @@ const procedureStep = (id: string, title: string, run: StepOf<'procedure'>['run'
 export function northboundData({
   idleMiB,
   socketPath = '/var/run/ovn/ovnnb_db.sock',
+  databaseFile = '/var/lib/ovn/ovnnb_db.db',
   programPrefix = '',
 }: NorthboundDataOptions): RecipeData {
   const readBackup = (node: string, operator: Operator) =>
@@ -75,13 +69,13 @@ export function northboundData({
   const readCurrentContents = async ({ workspace, operator }: DataServer) =>
     parseLabBackup(await readBackup(workspace.node, operator));
 
-  function buildRestoreCommand(node: string, name: string, text: string): NodeCommand {
+  function buildRestoreCommand(node: string, contents: OvsdbContents, loadId: string): NodeCommand {
+    contents.editRows('NB_Global', (row) => addLoadedMarker(row, loadId));
+    const text = contents.toFile();
     // With `--no-leader-only`, a server that has meanwhile lost its leadership forwards the transaction.
     const argv = [`${programPrefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socketPath}`];
-    return {
-      ...withLoadLock(nodeCommand(node, 'sh', '-c', buildSpooledInputScript(argv, Buffer.byteLength(text)))),
-      input: { name, text },
-    };
+    const script = buildRestoreScript({ argv, expectedBytes: Buffer.byteLength(text), databaseFile, loadId });
+    return { ...withLoadLock(nodeCommand(node, 'sh', '-c', script)), input: { name: 'northbound-for-lab.db', text } };
   }
 
   const syncStep = (node: string) =>
@@ -118,7 +112,7 @@ export function northboundData({
         // Store the backup, and record that the replacement begins, in case this run is interrupted.
         await context.backupFile.write([Buffer.from(previousBackup)]);
         await context.recordReplacementBegun(true);
-        await operator.run(buildRestoreCommand(node, 'northbound-for-lab.db', newContents.toFile()));
+        await operator.run(buildRestoreCommand(node, newContents, context.backupFile.id));
         return formatDataCounts(countNorthboundObjects(newContents));
       },
     );
@@ -128,6 +122,10 @@ export function northboundData({
   return {
     database: northbound.id,
     accepts: ['archives'],
+    // The server's own file has every earlier transaction, and can be several times as large as a backup.
+    convertReplacedData: async (content) => [
+      Buffer.from(parseOvsdbFile(await buffer(Readable.from(content))).toFile()),
+    ],
     save: async (server) => {
       const contents = await readCurrentContents(server);
       const format = `standalone database, schema ${contents.schema.version}`;

@@ -4,7 +4,6 @@ import { readMapColumn, readStringColumn, type OvsdbRow } from '../../../../shar
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { omitColumns, type OvsdbContents } from './contents.ts';
-import { addLoadedMarker } from './loaded-marker.ts';
 
 const labKeepsOwnReason = 'The lab keeps its own.';
 const noCollectorReason = 'Samples would go to the collectors of the real site.';
@@ -113,9 +112,7 @@ function replaceGlobalRow(
     ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
   ];
   fileContents.removeRows('NB_Global');
-  // The marker in `external_ids` tells Quorate later that this network came from a file, and is not its demo network.
-  if (newRowId !== null)
-    fileContents.rows('NB_Global').set(newRowId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
+  if (newRowId !== null) fileContents.rows('NB_Global').set(newRowId, { ...labGlobal, options: ['map', options] });
   return listOmittedGlobalSettings(fileGlobal, labGlobal, isTakenFromFile);
 }
 

@@ -261,7 +261,12 @@ export const microovn = defineRecipe({
   canary,
   // MicroOVN creates its databases with this timer.
   listTimers: () => listElectionTimers(16_000),
-  data: northboundData({ idleMiB: 60, socketPath: northboundServerPaths.socket, programPrefix: 'microovn.' }),
+  data: northboundData({
+    idleMiB: 60,
+    socketPath: northboundServerPaths.socket,
+    databaseFile: getDatabaseFile(northbound.id),
+    programPrefix: 'microovn.',
+  }),
   observe: observeWith(
     (lab) => {
       const ovn = withMicroovnAdvice(lab, withTunnelAddressWarnings(lab, watchOvn(lab, sources)));

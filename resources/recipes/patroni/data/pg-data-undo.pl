@@ -69,11 +69,11 @@ sub transaction_snapshot { $_[0]->value('SELECT pg_current_snapshot()') }
 sub save_again {
   my ($plan, $session, $before) = @_;
   my $saved = Operation::stored('saved');
-  # No client has written if the switch is the only transaction that has ended since.
+  my $path  = Operation::path('replaced');
+  # No client has written if the switch is the only transaction that has ended since. An empty file says so.
   my ($next_id) = $saved->{snapshot} =~ /\A(\d+):\1:\z/;
-  return if defined $next_id && transaction_snapshot($session) eq sprintf '%1$d:%1$d:', $next_id + 1;
-  my $path = Operation::path('replaced');
-  my $out  = Operation::open_file('>', "$path.new");
+  return close Operation::open_file('>', $path) if defined $next_id && transaction_snapshot($session) eq sprintf '%1$d:%1$d:', $next_id + 1;
+  my $out = Operation::open_file('>', "$path.new");
   Dump::append($out, header($plan, $session, $before));
   # The switch has changed the roles, so they come from the first file.
   my $first = Operation::open_file('<', $saved->{path});
