@@ -18,7 +18,7 @@ import {
 import { refuseDuringProof } from './snapshots/proof-snapshots.ts';
 import { planRestore } from './snapshots/restore.ts';
 import { findSetAsideSnapshot } from './snapshots/record.ts';
-import { planRestOfReplacement, planSetAside, withOldLabRemoval } from './snapshots/set-aside.ts';
+import { planSetAside, withOldLabRemoval } from './snapshots/set-aside.ts';
 import type { Step, StepTaskContext } from '../steps/step.ts';
 import { prepareImage } from '../../engines/images/prepare-image.ts';
 import { planTakeSnapshot } from './snapshots/take.ts';
@@ -40,21 +40,19 @@ import { getActionWork } from './action-work.ts';
 import { assertStepsApproved } from './approval.ts';
 import { everyNeedAllowed } from './need-consents.ts';
 import { findLabRecipe } from '../recipes/catalogue.ts';
-import { planRestOfRestore } from './recovery/rest-of-restore.ts';
-import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
+import { planFinish } from './recovery/plan-finish.ts';
 import { actionRemedy } from '../../../shared/verdict/remedy.ts';
-import { recordOpenChange, planRestOfChange } from './recovery/rest-of-change.ts';
+import { recordOpenChange } from './recovery/rest-of-change.ts';
 import { planReplace, formatReplaceTitle } from './replace-member.ts';
 import { formatDiskFaultTitle } from '../../../shared/model/disk.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.ts';
 import { requireZoneName } from '../requests/read-zones.ts';
 import { shouldFormCluster } from '../recipes/by-hand.ts';
-import { planRestOfForming } from './form-rest.ts';
 import { planReset } from './reset-node.ts';
-import { withDueData, withInitialData } from './data/initial-data.ts';
+import { withInitialData } from './data/initial-data.ts';
 import { withLayer } from '../../../shared/model/layer.ts';
-import { planRestOfMove, refuseDuringMove } from './rollout/finish-move.ts';
+import { refuseDuringMove } from './rollout/finish-move.ts';
 
 /**
  * The entry point for every change that a user can request for a lab: deploy, finish, membership changes, actions,
@@ -146,18 +144,7 @@ export class Runs extends LiveRuns {
   }
 
   /**
-   * Completes whatever was left unfinished after a backend was killed or a run failed. It uses the first of these plans
-   * that applies:
-   * 1. Complete the move of a node to another image, and clean up after an interrupted trial.
-   * 2. Complete the restore of a snapshot, or end a proof.
-   * 3. Complete an interrupted change.
-   * 4. Complete the deploy, and run its remaining follow-up actions.
-   *
-   * It then loads the `data` of the deploy, if that is still due. If the lab was being replaced, it removes the old
-   * lab last, or brings that back if there is no new one.
-   * @param firstFollowUpNumber the follow-up action to continue with, counted from 1. By default the first one that has
-   *   not run
-   * @param formsCluster whether to run the steps that the user has not typed yet, in place of plan 4
+   * Completes whatever was left unfinished: see {@link planFinish}.
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user must decide
    *   whether to repeat it
    */
@@ -168,33 +155,7 @@ export class Runs extends LiveRuns {
       // Only a proof that is still running is in the way. An interrupted one is what this run cleans up.
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announceRun(deps, lab, 'finish');
-      const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
-      // The last of the four plans. If Keep writing has left rows behind, a plan that only removes them comes first,
-      // and the run continues with `planNext`.
-      const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
-        const rowRemoval = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
-        const planFinish = () => planner.finish(lab, firstFollowUpNumber);
-        if (rowRemoval === null) return planFinish();
-        return {
-          ...runIdentity,
-          steps: [rowRemoval],
-          replan: () => Promise.resolve(null),
-          planNext: planFinish,
-          closeTerminals: () => 0,
-        };
-      };
-      const planTrialCleanup = () => this.deps.trials?.planInterruptedTrialCleanup(deps, planner, lab);
-      const chooseFinishPlan = async (): Promise<RunPlan> =>
-        (await planRestOfMove(deps, lab, planTrialCleanup)) ??
-        (await planTrialCleanup()) ??
-        (await planRestOfRestore(deps, lab, chooseFinishPlan)) ??
-        (await planSnapshotRollback(deps, lab)) ??
-        (await planRestOfChange(deps, planner, lab, firstFollowUpNumber)) ??
-        (formsCluster ? await planRestOfForming(deps, lab) : null) ??
-        planFinishAfterRowRemoval();
-      const runPlan = await planRestOfReplacement(deps, lab, async () =>
-        withDueData(deps, await planWhenIdle(deps, runIdentity, chooseFinishPlan)),
-      );
+      const runPlan = await planFinish(deps, planner, { lab, firstFollowUpNumber, formsCluster });
       return { ...runPlan, equivalentRemedy: { do: 'finish' } };
     });
     return { runId };
