@@ -378,3 +378,18 @@ it('masks a secret in the fix of an error', async () => {
   const record = await run(commands(add));
   expect(record.maskError({ code: 'command/failed', message: '', fix: `Use ${token}` }).fix).not.toContain(token);
 });
+
+it.each([
+  [1, []],
+  [0, [['prepare-undo']]],
+])('undoes what came before a join only if the node has left (exit code %i)', async (exitCode, earlierUndos) => {
+  const withUndo = (name: string) => ({
+    ...commands({ words: [name] }),
+    id: name,
+    undo: [{ node: 'node-1', words: [`${name}-undo`] }],
+  });
+  const record = await run(withUndo('prepare'), { ...withUndo('join'), undoGuard: () => null });
+  [execs, answers] = [[], [{ exitCode: exitCode * 137 }]];
+  await undoExecution(record, { engine, images: { ensure: async () => '' }, labs: { waitFor } }, () => undefined);
+  expect(execs.map(({ words }) => words)).toEqual([['join-undo'], ...earlierUndos]);
+});

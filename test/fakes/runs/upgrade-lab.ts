@@ -55,7 +55,7 @@ const note: RecipeAction = {
   info: { ...info, id: 'note', title: 'Note', on: 'lab' },
   plan: () => [commandsStep('note', 'Note', [[nodeCommand('node-1', 'note')]])],
 };
-const recipe = defineRecipe({
+export const upgradableRecipe = defineRecipe({
   info: {
     kind: 'toy',
     title: 'Toy',
@@ -115,7 +115,7 @@ export class UpgradeLab {
         recordEvent: () => undefined,
       },
       images: { tag, ensure: tag },
-      recipes: new Map([['toy', recipe]]),
+      recipes: new Map([['toy', upgradableRecipe]]),
       closeTerminals: () => 0,
     });
   }

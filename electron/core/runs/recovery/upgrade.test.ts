@@ -1,9 +1,9 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import { nodeSpec, getNodeAddresses } from '../../recipes/lab-objects.ts';
-import { nodeKindWithVolume, UpgradeLab } from '../../../../test/fakes/runs/upgrade-lab.ts';
+import { nodeKindWithVolume, upgradableRecipe, UpgradeLab } from '../../../../test/fakes/runs/upgrade-lab.ts';
 
 let lab: UpgradeLab;
 beforeEach(async () => {
@@ -44,6 +44,27 @@ describe('finishing a lab after an upgrade was interrupted', () => {
     lab.members = ['node-1', 'node-2'];
     await finish();
     expect(await lab.nodes()).toEqual(['node-1 toy running', 'node-2 toy running']);
+  });
+
+  it("recreates no node with SYS_ADMIN in somebody else's lab without consent", async () => {
+    await lab.removeContainer('node-2');
+    const { planDeploy } = upgradableRecipe;
+    const spy = vi
+      .spyOn(upgradableRecipe, 'planDeploy')
+      .mockImplementation((input) =>
+        planDeploy(input).map((step) =>
+          step.kind === 'nodes'
+            ? { ...step, nodes: step.nodes.map((one) => ({ ...one, needs: ['namespaces'] })) }
+            : step,
+        ),
+      );
+    vi.stubEnv('SUDO_USER', 'somebody-else');
+    onTestFinished(() => {
+      spy.mockRestore();
+      vi.unstubAllEnvs();
+    });
+    await expect(finish()).rejects.toMatchObject({ code: 'input/unapproved' });
+    expect(await lab.nodes()).toEqual(['node-1 toy running']);
   });
 
   it('does not change the request in the labels', async () => {

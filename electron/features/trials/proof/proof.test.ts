@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
@@ -211,6 +212,15 @@ describe('a proof that does not end', () => {
       expect([await left(), lab.rows.size]).toEqual([untouched, 0]);
     },
   );
+
+  it('refuses a kill by another process from the moment of its snapshot', async () => {
+    await lab.follow(await lab.runs.takeSnapshot('a', 'proof'));
+    const record = JSON.parse((await lab.engine.snapshots.list('a'))[0]?.record ?? '') as object;
+    await expect(lab.runs.refuseDuringTrial('a')).resolves.toBeUndefined();
+    const proof = { host: hostname(), pid: process.ppid };
+    await lab.engine.snapshots.replaceRecord({ lab: 'a', name: 'proof' }, JSON.stringify({ ...record, proof }));
+    await expect(lab.runs.refuseDuringTrial('a')).rejects.toMatchObject({ code: 'lab/busy' });
+  });
 
   it('leaves no snapshot and no paused node if taking the snapshot fails', async () => {
     lab.engine.fail('saveStaged', 2);
