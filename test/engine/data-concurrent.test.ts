@@ -45,24 +45,25 @@ test.for([
   ['postgres', '1'],
   ['valkey', '3'],
 ] as const)('the earlier data of %s has the writes after its backup, also after kill -9', async ([recipe, nodes]) => {
-  const lab = await deployLabWithFiles(`last-writes-${recipe}`, recipe, '--nodes', nodes);
+  const lab = await deployLabWithFiles(`last-${recipe}`, recipe, '--nodes', nodes);
   const readRows = async () => findRows(await lab.read('node-1', getLocalRowCommands(recipe).read));
   const writer = new RowWriter(lab.name, recipe);
+  const onWriter = (script: string) => lab.run(recipe.includes('ovn') ? 'leader-nb' : 'node-1', script);
   await writer.write(1);
   await quorateOk('data', 'save', lab.name, lab.path('saved'));
   for (const isKilled of [false, true]) {
     // The switch waits for this lock, which it takes after the backup.
-    await lab.run('all', 'setsid -f flock /var/tmp sleep 301 &>/dev/null');
+    await onWriter('setsid -f flock /var/tmp sleep 301 &>/dev/null');
     const { child, ended } = startQuorate(['data', 'load', lab.name, lab.path('saved'), '--yes', '--json']);
-    await until(async () => (await lab.run('all', 'pgrep -f "^flock --close /var/tmp " || :')).match(/\d\d+/));
+    await until(async () => (await onWriter('pgrep -f "^flock --close /var/tmp " || :')).match(/\d\d+/));
     await writer.write(2);
     if (isKilled) child.kill('SIGKILL');
-    await lab.run('all', 'pkill -fx "sleep 301"');
+    await onWriter('pkill -fx "sleep 301"');
     const { stdout } = await ended;
     const [earlierData = ''] = /\/[^\s"]+\.db/.exec(isKilled ? await finish(lab.name) : stdout) ?? [];
     const lastRows = writer.acknowledged.slice(-2);
     expect(await readRows()).not.toContain(lastRows[0]);
-    await lab.run('all', '! ls /var/tmp/quorate-replaced.*');
+    await onWriter('! ls /var/tmp/quorate-replaced.*');
     expect((await lab.load(earlierData, '--yes')).notes.join()).not.toContain('last writes');
     expectWrites(await readRows()).toEqual(expect.arrayContaining(writer.acknowledged));
   }
