@@ -2,9 +2,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { expectWrites } from './expect-safe.ts';
 import { IncusCluster } from './incus-cluster.ts';
-import { quorateOk } from './operated-lab.ts';
+import { deployOperatedLab, quorateOk } from './operated-lab.ts';
 import { quorateJson, buildCli, inspectWithCli, quorate } from './quorate.ts';
+import { expectSecretInNewMember } from './secret-in-new-member.ts';
 import { until } from './until.ts';
 
 const lab = `hosts-${process.pid}`;
@@ -138,3 +140,21 @@ it('a lost host is shown as such, and its nodes come back with it', async () => 
   );
   expect(await quorateJson<readonly object[]>('list')).not.toContainEqual(expect.objectContaining({ name: lab }));
 });
+
+it('keeps a secret in the nodes', { timeout: 900_000 }, () => expectSecretInNewMember('--on', `incus:${remote}`));
+
+it(
+  'replaces a lab by one on another engine, in both directions, only once that works',
+  { timeout: 900_000 },
+  async () => {
+    const { name, read, snapshots } = await deployOperatedLab('moved', 'postgres', '--nodes', '1');
+    for (const target of [`incus:${remote}`, 'docker']) {
+      await read('node-1', `psql -c "CREATE TABLE orders AS SELECT 'only copy'"`);
+      const replace = ['deploy', 'postgres', '--name', name, '--nodes', '1', '--replace', '--yes', '--on', target];
+      expect((await quorate(...replace, '--config', 'work_mem=32XB')).stderr).toMatch(/32XB.*is back/s);
+      expectWrites(await read('node-1', 'psql -XAtc "TABLE orders"')).toBe('only copy');
+      await quorateOk(...replace);
+      expect([await read('node-1', `psql -XAtc "SELECT to_regclass('orders')"`), await snapshots()]).toEqual(['', []]);
+    }
+  },
+);

@@ -3,6 +3,7 @@ import type { Diagnosis } from '../../shared/public/machine.ts';
 import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
 import { testLabLifecycle } from '../other-engines/lab-life.ts';
 import { quorateJson } from './quorate.ts';
+import { expectSecretInNewMember } from './secret-in-new-member.ts';
 
 // All recipes and all faults, also rootless: `on-new-docker`, `on-podman` and `on-podman-rootless` in test/endurance.
 for (const name of ['docker', 'podman'] as const) {
@@ -15,5 +16,6 @@ for (const name of ['docker', 'podman'] as const) {
     });
     testLabLifecycle(other, 'ovn-raft', [], ['kill', 'cut', 'partition']);
     testLabLifecycle(other, 'postgres', [], ['kill', 'cut']);
+    it('keeps a secret in the nodes', { timeout: 480_000 }, () => expectSecretInNewMember());
   });
 }

@@ -6,6 +6,7 @@ import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RemovalReceipt } from '../../shared/model/run.ts';
 import { findProcessIds } from './processes.ts';
 import { quorateJson, buildCli, inspectWithCli, testStateEnvironment, quorate, startQuorate } from './quorate.ts';
+import { expectSecretInNewMember } from './secret-in-new-member.ts';
 import { until } from './until.ts';
 
 /**
@@ -105,3 +106,5 @@ it('is destroyed without leaving a process or a file', async () => {
   for (const part of ['nodes', 'networks', 'volumes', 'saved']) expect(await readdir(join(folder, part))).toEqual([]);
   expect((await Promise.all(nodes.map((node) => findProcessIds(`${lab}-${node}`)))).flat()).toEqual([]);
 });
+
+it('keeps a secret in the nodes', { timeout: 1_800_000 }, () => expectSecretInNewMember('--on', 'vm'));
