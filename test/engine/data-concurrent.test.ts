@@ -57,8 +57,10 @@ test.for([
     const { child, ended } = startQuorate(['data', 'load', lab.name, lab.path('saved'), '--yes', '--json']);
     await until(async () => (await onWriter('pgrep -f "^flock --close /var/tmp " || :')).match(/\d\d+/));
     await writer.write(2);
+    // Killed at once, Quorate would take the uploaded file with it, before the switch.
+    if (isKilled) child.kill('SIGSTOP');
+    await onWriter('pkill -fx "sleep 301"; timeout 100 pidwait -f "^flock --close /var/tmp " || :');
     if (isKilled) child.kill('SIGKILL');
-    await onWriter('pkill -fx "sleep 301"');
     const { stdout } = await ended;
     const [earlierData = ''] = /\/[^\s"]+\.db/.exec(isKilled ? await finish(lab.name) : stdout) ?? [];
     const lastRows = writer.acknowledged.slice(-2);
