@@ -15,3 +15,11 @@ export interface Observed {
   /** Set while waiting for the first response, until a request fails. */
   readonly asking?: true;
 }
+
+/** Whether nothing is known about a source at present: it has neither responded, nor been seen to fail. */
+export const isUnobserved = ({ answers, asking }: Pick<Observed, 'answers' | 'asking'>): boolean =>
+  !answers && asking === true;
+
+/** Whether there is evidence that a source does not respond. */
+export const hasFailed = (observed: Pick<Observed, 'answers' | 'asking'>): boolean =>
+  !observed.answers && !isUnobserved(observed);
