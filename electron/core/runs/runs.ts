@@ -155,7 +155,7 @@ export class Runs extends LiveRuns {
       // Only a proof that is still running is in the way. An interrupted one is what this run cleans up.
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announceRun(deps, lab, 'finish');
-      const runPlan = await planFinish(deps, planner, { lab, firstFollowUpNumber, formsCluster });
+      const runPlan = await planFinish(deps, planner, this.deps.trials, { lab, firstFollowUpNumber, formsCluster });
       return { ...runPlan, equivalentRemedy: { do: 'finish' } };
     });
     return { runId };

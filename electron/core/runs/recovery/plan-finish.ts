@@ -1,6 +1,7 @@
 import { withDueData } from '../data/initial-data.ts';
 import type { RunsDeps } from '../deps.ts';
 import { planRestOfForming } from '../form-rest.ts';
+import type { TrialHooks } from '../live-runs.ts';
 import type { RunPlanner } from '../plans.ts';
 import { planRestOfMove } from '../rollout/finish-move.ts';
 import type { RunPlan } from '../run-plan.ts';
@@ -33,13 +34,14 @@ export interface FinishRequest {
 export function planFinish(
   deps: RunsDeps,
   planner: RunPlanner,
+  trials: TrialHooks | undefined,
   { lab, firstFollowUpNumber, formsCluster }: FinishRequest,
 ): Promise<RunPlan> {
   const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
   // If Keep writing has left rows behind, a plan that only removes them comes first, and the run continues with
   // `planNext`.
   const planRestOfDeploy = async (): Promise<RunPlan> => {
-    const rowRemoval = (await deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
+    const rowRemoval = (await trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
     const planNext = () => planner.finish(lab, firstFollowUpNumber);
     if (rowRemoval === null) return planNext();
     return {
@@ -50,7 +52,7 @@ export function planFinish(
       closeTerminals: () => 0,
     };
   };
-  const planTrialCleanup = () => deps.trials?.planInterruptedTrialCleanup(deps, planner, lab);
+  const planTrialCleanup = () => trials?.planInterruptedTrialCleanup(deps, planner, lab);
   const choosePlan = async (): Promise<RunPlan> =>
     (await planRestOfMove(deps, lab, planTrialCleanup)) ??
     (await planTrialCleanup()) ??
