@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../../lib/deferred.ts';
-import type { FoundResources } from '../../engines/found-resources.ts';
+import type { FoundNode, FoundResources } from '../../engines/found-resources.ts';
 import { EngineInventory } from './inventory.ts';
 
 it('keeps a new lab when an older listing without it arrives late', async () => {
@@ -62,6 +62,20 @@ it('lists again if a listing failed while the events continue', async ({ onTestF
   expect(inventory.isComplete).toBe(false);
   await vi.advanceTimersByTimeAsync(5000);
   expect(inventory.isComplete).toBe(true);
+  inventory.close();
+});
+
+it('lists again if the engine was too slow to describe a node', async ({ onTestFinished }) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const engine = new FakeEngine();
+  const node = { id: '1', name: 'a-node-1', lab: 'a', state: 'unreachable' } as FoundNode;
+  const list = vi.spyOn(engine, 'list').mockResolvedValueOnce({ nodes: [node], networks: [], listingErrors: [] });
+  const none = () => undefined;
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none });
+  await inventory.ensureListed();
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(list).toHaveBeenCalledTimes(2);
   inventory.close();
 });
 

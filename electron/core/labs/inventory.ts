@@ -242,7 +242,7 @@ export class EngineInventory {
     if (this.#abort.signal.aborted) return;
     this.#listingErrors = resources.listingErrors;
     this.#storeListing(lab, resources, sequence);
-    if (resources.listingErrors.length > 0) this.#scheduleListingRetry();
+    if (isIncomplete(resources)) this.#scheduleListingRetry();
   }
 
   /** Lists all labs in one request. A cached lab that is not in the listing is stored as empty, which removes it. */
@@ -259,7 +259,8 @@ export class EngineInventory {
         sequence,
       );
     }
-    if (listing.listingErrors.length > 0) return this.#scheduleListingRetry();
+    if (isIncomplete(listing)) this.#scheduleListingRetry();
+    if (listing.listingErrors.length > 0) return;
     this.#hasListedAllLabs = true;
     this.callbacks.onAllListed();
   }
@@ -334,3 +335,7 @@ export class EngineInventory {
 function sortByName(nodes: readonly FoundNode[]): readonly FoundNode[] {
   return nodes.toSorted((a, b) => compareNames(a.name, b.name));
 }
+
+/** Whether a listing has failed, or the engine was too slow to describe one of its nodes. */
+const isIncomplete = ({ listingErrors, nodes }: FoundResources): boolean =>
+  listingErrors.length > 0 || nodes.some(({ state }) => state === 'unreachable');
