@@ -12,7 +12,7 @@ it.for([
   ['a stopped process on Linux', everyClock(60_000), 'process'],
   ['a clock that was set forward', { ...everyClock(1000), wall: 60_000 }, 'clock'],
   ['a clock that was set back', { ...everyClock(1000), wall: -60_000 }, null],
-  ['a busy computer', everyClock(8000), 'stall'],
+  ['a busy computer', everyClock(8000), null],
   ['long work of the process itself', { ...everyClock(60_000), ownWork: 30_000 }, null],
 ] as const)('recognises %s', ([, after, cause]) => {
   expect(explainClockGap({ ...start, awake: 'awake' in after ? 0 : null }, { ...start, ...after })).toBe(cause);

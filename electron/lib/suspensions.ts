@@ -36,8 +36,6 @@ const tickIntervalMs = 1000;
 const minClockDifferenceMs = 5000;
 /** If all clocks agree, a shorter gap is put down to a busy computer. */
 const minProcessGapMs = 15_000;
-/** A tick that is this late shows that the process had to wait for a processor, or for memory. */
-const minStallMs = 2000;
 
 // These are taken once, so that a test's fake timers do not look like sleep.
 const readWallClock = Date.now;
@@ -57,9 +55,9 @@ function readClocks(): ClockReading {
 
 /**
  * Explains the time between two readings, which should be at most one tick apart.
- * @returns the cause of a suspension, `stall` for a shorter delay, or null if this process ran as usual
+ * @returns the cause of a suspension, or null if this process ran as usual
  */
-export function explainClockGap(before: ClockReading, after: ClockReading): Suspension['cause'] | 'stall' | null {
+export function explainClockGap(before: ClockReading, after: ClockReading): Suspension['cause'] | null {
   const wallMs = after.wall - before.wall;
   const monotonicMs = after.monotonic - before.monotonic;
   if (wallMs - monotonicMs >= minClockDifferenceMs)
@@ -67,8 +65,7 @@ export function explainClockGap(before: ClockReading, after: ClockReading): Susp
   const awakeMs = after.awake === null || before.awake === null ? monotonicMs : after.awake - before.awake;
   if (monotonicMs - awakeMs >= minClockDifferenceMs) return 'sleep';
   const wasBusyItself = after.ownWork - before.ownWork > monotonicMs / 4;
-  if (wasBusyItself || monotonicMs - tickIntervalMs < minStallMs) return null;
-  return monotonicMs >= minProcessGapMs ? 'process' : 'stall';
+  return !wasBusyItself && monotonicMs >= minProcessGapMs ? 'process' : null;
 }
 
 /** Describes a suspension in a sentence without a full stop, e.g. `This computer slept for 3 min`. */
@@ -91,7 +88,6 @@ export class SuspensionWatch {
   #timer: NodeJS.Timeout | undefined;
   #lastReading: ClockReading | null = null;
   #latest: Suspension | null = null;
-  #latestStall: { readonly at: Millis; readonly ms: number } | null = null;
 
   /** @param read reads the clocks; tests replace it */
   constructor(public read: () => ClockReading = readClocks) {}
@@ -106,7 +102,7 @@ export class SuspensionWatch {
     return () => {
       if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
       clearInterval(this.#timer);
-      this.#lastReading = this.#latest = this.#latestStall = null;
+      this.#lastReading = this.#latest = null;
     };
   }
 
@@ -114,14 +110,6 @@ export class SuspensionWatch {
   findLatest(): Suspension | null {
     this.#compareClocks();
     return this.#latest;
-  }
-
-  /**
-   * Returns when the event loop was last held up for seconds by something other than this process, and for how long.
-   */
-  findLatestStall(): { readonly at: Millis; readonly ms: number } | null {
-    this.#compareClocks();
-    return this.#latestStall;
   }
 
   #compareClocks(): void {
@@ -132,8 +120,7 @@ export class SuspensionWatch {
     const after = this.read();
     this.#lastReading = after;
     const cause = explainClockGap(before, after);
-    if (cause === 'stall') this.#latestStall = { at: after.wall, ms: after.monotonic - before.monotonic };
-    else if (cause !== null) {
+    if (cause !== null) {
       this.#latest = { cause, from: before.wall, to: after.wall };
       // The caller may be a listener, in the middle of its own work.
       for (const listener of this.#listeners) queueMicrotask(() => this.#listeners.has(listener) && listener());

@@ -1,11 +1,22 @@
 import { LabError } from '../../shared/errors.ts';
+import type { Timers } from '../../shared/ovsdb/session.ts';
+import { nodeTimers } from './node-timers.ts';
 
 export interface TimeoutOptions {
   /** Aborting it rejects the wait with LabError 'cancelled'. */
   readonly signal?: AbortSignal;
   /** With `false`, the timer does not keep this process running. */
   readonly ref?: boolean;
+  /** Measure the timeout in place of this process's clock. */
+  readonly timers?: Timers;
 }
+
+const keepingTimers: Timers = {
+  after(ms, run) {
+    const timer = setTimeout(run, ms);
+    return () => clearTimeout(timer);
+  },
+};
 
 const timedOut = Symbol('timed out');
 
@@ -14,17 +25,16 @@ export function withFallback<T, const F>(
   work: Promise<T>,
   timeoutMs: number,
   fallback: F,
-  { signal, ref = true }: TimeoutOptions = {},
+  { signal, ref = true, timers }: TimeoutOptions = {},
 ): Promise<T | F> {
   let cleanUp = () => {};
   return new Promise<T | F>((resolve, reject) => {
-    const timer = setTimeout(() => resolve(fallback), timeoutMs);
-    if (!ref) timer.unref();
+    const stopTimer = (timers ?? (ref ? keepingTimers : nodeTimers)).after(timeoutMs, () => resolve(fallback));
     const cancel = () => reject(new LabError('cancelled', 'Cancelled.'));
     signal?.addEventListener('abort', cancel);
     if (signal?.aborted === true) cancel();
     cleanUp = () => {
-      clearTimeout(timer);
+      stopTimer();
       signal?.removeEventListener('abort', cancel);
     };
     work.then(resolve, reject);

@@ -4,7 +4,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { createReplica, type Replica } from '../../shared/model/replica.ts';
 import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { buildSamplePlanInput, runningSampleListing, sampleNodeNames } from '../../test/fakes/products/plans.ts';
-import { buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
+import { buildViewWithLinkFaults, linkFaultBetween } from '../../test/fakes/shared/linked.ts';
 import { cluster, database } from '../../test/fakes/shared/replicas.ts';
 import { buildForming } from '../core/forming/forming-view.ts';
 import { planPaused } from '../core/forming/paused-plan.ts';
@@ -184,6 +184,13 @@ it('names a second cluster in the headline, and a cluster of one member without 
     text: 'One member, no redundancy',
     background: 'none',
   });
+});
+
+it('keeps an outage red beside a second cluster', () => {
+  const [first, second, third] = cluster(['up', 'silent', 'up']).replicas as [Replica, Replica, Replica];
+  const replicas = [first, second, { ...third, foreign: true, kind: 'spare', leads: false, votes: false } as const];
+  const view = buildViewWithLinkFaults([database(replicas)], linkFaultBetween(1, 2));
+  expect(computeVerdict({ ...view, forming: form('microovn', view) ?? undefined } as LabView, 0).mark).toBe('danger');
 });
 
 it('types a value that a step generates as a shell variable', () => {

@@ -107,6 +107,12 @@ const interruptions = {
 };
 
 /**
+ * A healthy lab of each recipe, watched through an engine that is slow for some of its nodes.
+ * @type {Part}
+ */
+const slowEngine = { ...buildRecipeCasesPart(recipeNames), name: 'slow-engine', files: 'endurance/slow-engine' };
+
+/**
  * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they run only a sample of their
  * repetitive cases (`test/runner/sample.ts`).
  * @type {readonly Part[]}
@@ -122,6 +128,7 @@ export const longParts = [
   },
   { name: 'guard', files: 'engine/guard-*' },
   interruptions,
+  slowEngine,
   { ...layers, shortenedTo: 'one file' },
   { name: 'data', files: 'engine/data-* engine/postgres-data* engine/*-data', packages: keyring },
   {
@@ -222,6 +229,7 @@ export const parts = [
   procedures,
   story,
   interruptions,
+  slowEngine,
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

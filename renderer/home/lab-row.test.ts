@@ -50,13 +50,21 @@ test('a lab whose packets do not arrive needs attention', () => {
 });
 
 test('the row names an interruption instead of an outage', () => {
-  const describe = (state: NodeState, code: `${string}/${string}`) => {
-    const summary = lab([state, state, state], { warnings: [{ code, message: 'It happened. Details.' }] });
-    const row = buildLabRowContent(summary, { ...healthy, databases: [northbound([true, false, false])] });
-    return [row.headline, row.note, row.tone, row.suggestedAction.do];
-  };
-  expect(describe('stopped', 'engine/restarted')).toEqual(['Stopped', 'It happened.', 'plain', 'start-all']);
-  expect(describe('running', 'computer/overloaded')).toEqual(['Unknown', 'It happened.', 'plain', 'open']);
+  const warnings = [{ code: 'engine/restarted', message: 'It happened. Details.' }] as const;
+  const summary = lab(['stopped', 'stopped', 'stopped'], { warnings });
+  const row = buildLabRowContent(summary, { ...healthy, databases: [northbound([true, false, false])] });
+  expect(row).toMatchObject({ headline: 'Stopped', note: 'It happened.', suggestedAction: { do: 'start-all' } });
+});
+
+test('the row names the nodes that it cannot see, and offers no repair', () => {
+  const { replicas, ...database } = northbound([true, false, false]);
+  const silent = replicas.map((one) => (one.answers ? one : ({ ...one, asking: true, silentSince: 1 } as const)));
+  const databases = [{ ...database, replicas: silent }];
+  expect(buildLabRowContent(lab(['running', 'running', 'running']), { ...healthy, databases })).toMatchObject({
+    headline: 'Cannot see node-2 and node-3',
+    tone: 'plain',
+    suggestedAction: { do: 'open' },
+  });
 });
 
 test('with one stopped node, the row names it and offers to start it', () => {

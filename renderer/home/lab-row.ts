@@ -169,9 +169,9 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
   if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
     return { ...base, ...buildIncompleteContent(lab) };
 
-  // Sleep, overload and a restart of the engine are no fault of the lab, and its verdict names them.
+  // Sleep, silent nodes and a restart of the engine are no fault of the lab, and its verdict names them.
   const interruption = findInterruption(lab)?.code;
-  if (downNodes === null && interruption !== undefined)
+  if (downNodes === null && (interruption !== undefined || (verdict.isUnobserved && verdict.mark === 'todo')))
     return { ...buildVerdictContent(lab, verdict), isBasedOnObservation: false, mark: verdict.mark, group: 'running' };
   if (downNodes === null) return selectAllRunningContent(lab, facts, health);
   if (runningCount === 0 && downNodes.isStoppedOrNeverStarted)

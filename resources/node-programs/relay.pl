@@ -27,14 +27,14 @@
 # Frames from Quorate:
 #   O  open one of the above     D  data     C  close
 #   W  last request: a line each for its text, for "done", for "refused", and for each "peer:", see send_last_request. Empty: none.
-#   H  the answer to the first frame
+#   H  the answer to the first frame     P  ping
 #
 # Frames to Quorate:
 #   D  data
 #   T  data of "peer:" and "addresses:", after a line with the time of arrival, in milliseconds of the node's uptime
 #   L  a process listens on the unix socket. It may hang
 #   A  nobody listens yet (reason)     E  ended (reason)
-#   H  the first frame
+#   H  the first frame     P  pong, after all that had arrived by then
 #
 # The program ends with its input. Docker 20.10 does not close this input if Quorate is killed while the program is starting, so it
 # also ends if its first frame is not answered within 15 s, or the number of seconds in its first argument.
@@ -462,6 +462,7 @@ sub handle_frame {
     try_to_open($id);
   }
   elsif ($type eq 'H') { $is_answered = 1 }
+  elsif ($type eq 'P') { answer('P', 0, '') }
   elsif ($type eq 'W') { $last_request = $bytes }
   elsif ($type eq 'C') { close_by_request($id) }
   elsif (my $later = $waiting{$id} || $connecting{$id}) { $later->{unsent} .= $bytes }

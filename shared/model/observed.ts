@@ -12,8 +12,10 @@ export interface Observed {
   readonly observedAt: Millis | null;
   /** Whether the source responds now. If not, the other values are the last known ones. */
   readonly answers: boolean;
-  /** Set while waiting for the first response, until a request fails. */
+  /** Set while the source is unobserved: its first response is outstanding, or its node is silent. */
   readonly asking?: true;
+  /** Since when nothing has come through from the source's node, although it runs. That is no failure of the source. */
+  readonly silentSince?: Millis;
 }
 
 /** Whether nothing is known about a source at present: it has neither responded, nor been seen to fail. */

@@ -3,7 +3,7 @@
  * - `quorum`: a majority responds and has a leader.
  * - `no-leader`: a majority responds, but has no leader.
  * - `lost`: fewer voters than needed respond.
- * - `unknown`: no voter responds, or not every voter was polled yet.
+ * - `unknown`: no voter responds, or it depends on voters that are unobserved.
  *
  * A database without votes is never `lost`. It has `quorum` if one replica is active, `no-leader` if none is, and
  * `split` if several are.
@@ -46,8 +46,10 @@ export interface Tally {
    * The nodes of all voters, working or not. There can be fewer than `voters`, because a voter may be outside the lab.
    */
   readonly members: readonly string[];
-  /** Whether the first response of a voter is still missing, so that nothing can be concluded yet. */
+  /** Whether a voter is unobserved, so that no margin can be concluded. */
   readonly asking: boolean;
+  /** The members on silent nodes, which do not count in `answering`. Missing if no replica is on one. */
+  readonly silent?: readonly string[];
   /** The nodes that name another leader than the others. */
   readonly disagreeing: readonly string[];
   /** One sentence with the leader according to each node. Null if they agree. */

@@ -16,7 +16,7 @@ export const genericWarnings: WarningCodes = {
   'change/running': 'Another Quorate process is changing the lab, which is not complete yet.',
   'client/refused': 'A server refuses the login or the write of a client on another node.',
   'client/unreachable': 'A server works, but clients on other nodes cannot reach it.',
-  'computer/overloaded': 'Polls time out because this computer or the engine is too busy, so the state is unknown.',
+  'computer/overloaded': 'Nothing reaches Quorate from some nodes, so their state is unknown. They may well work.',
   'computer/slept': 'This computer has woken up within the last minute. The state is current again.',
   'computer/waking': 'This computer has just woken up, and the servers are not back to their earlier state yet.',
   'database/commits-wait': 'Commits wait for synchronous standbys that the lab does not have.',

@@ -12,8 +12,10 @@ export interface Observed {
   readonly observedAt: Millis | null;
   /** Whether the source responds now. If not, the other values are the last known ones. */
   readonly answers: boolean;
-  /** Set while waiting for the first response, until a request fails. */
+  /** Set while the source has neither responded nor failed: before its first response, and with `silentSince`. */
   readonly asking?: true;
+  /** Since when nothing has reached Quorate from the source's node, although it runs. The source may well work. */
+  readonly silentSince?: Millis;
 }
 
 /** The value of a setting. */

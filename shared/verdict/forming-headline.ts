@@ -1,29 +1,37 @@
 import type { DatabaseView } from '../model/database.ts';
-import type { Forming, NodeJoin } from '../model/forming.ts';
+import type { NodeJoin } from '../model/forming.ts';
 import { formatList } from '../text/sentences.ts';
 import { getTally } from './quorum.ts';
 import { isCellHealthy } from './strip-cell.ts';
 import type { Verdict, VerdictInput } from './verdict-types.ts';
 
+const listNodesIn = ({ forming }: VerdictInput, state: NodeJoin['state']): readonly string[] =>
+  (forming?.nodes ?? []).filter((one) => one.state === state).map(({ node }) => node);
+
+const isAnyNodeDown = ({ nodes }: VerdictInput): boolean =>
+  nodes.some(({ state, cut, outside }) => (state !== 'running' || cut === true) && outside !== true);
+
+/** Returns the headline of a lab in which the user has bootstrapped a second cluster. */
+export function describeSeparateClusters(lab: VerdictInput, ofDatabases: Verdict): Verdict | null {
+  const separate = listNodesIn(lab, 'own-cluster');
+  if (lab.state === 'forming' || separate.length === 0 || isAnyNodeDown(lab)) return null;
+  const detail = `${formatList(separate)} ${separate.length === 1 ? 'is' : 'are'} not in the cluster that the meters show`;
+  return { ...ofDatabases, text: 'Two separate clusters', detail, mark: 'warn', background: 'warn' };
+}
+
 /**
  * Returns the headline of a lab that the user forms by hand: what the cluster is now, then what the next join adds.
- * Unfinished is grey, not amber. A real fault keeps its headline.
+ * Unfinished is grey, not amber. Null for any other lab, and for one with a real fault.
  */
-export function adjustForForming(lab: VerdictInput, { nodes, next, isAddition }: Forming, verdict: Verdict): Verdict {
-  const list = (state: string) => nodes.filter((one) => one.state === state).map(({ node }) => node);
-  const [members, separate] = [list('member'), list('own-cluster')];
-  const isAnyNodeDown = lab.nodes.some(
-    ({ state, cut, outside }) => (state !== 'running' || cut === true) && outside !== true,
-  );
+export function describeUnformedCluster(lab: VerdictInput, verdict: Verdict): Verdict | null {
+  if (lab.forming === undefined || lab.state === 'forming') return null;
+  const { nodes, next, isAddition } = lab.forming;
+  const members = listNodesIn(lab, 'member');
   const hasLinkFault = lab.networks?.some(({ links = [] }) => links.length > 0) === true;
-  if (separate.length > 0 && !isAnyNodeDown) {
-    const detail = `${formatList(separate)} ${separate.length === 1 ? 'is' : 'are'} not in the cluster that the meters show`;
-    return { ...verdict, text: 'Two separate clusters', detail, mark: 'warn', background: 'warn' };
-  }
   const hasLostOperation = lab.databases.some(
     (one) => one.leaderlessSince !== undefined || getTally(one).state === 'split',
   );
-  if (isAnyNodeDown || hasLinkFault || hasLostOperation) return verdict;
+  if (isAnyNodeDown(lab) || hasLinkFault || hasLostOperation) return null;
   const databaseCells = verdict.databaseCells.map((cell) => ({ ...cell, severityColour: 'none' as const }));
   const unfinished = { ...verdict, mark: 'todo', background: 'none', databaseCells } as const;
   if (!isAddition && members.length === 0)

@@ -1,44 +1,45 @@
 import { formatList, plural } from '../text/sentences.ts';
 import { isCellHealthy, type StripCell } from './strip-cell.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
-import { adjustForForming } from './forming-headline.ts';
 
 const withoutBackground = (cells: readonly StripCell[]) =>
   cells.map((cell): StripCell => ({ ...cell, severityColour: 'none' }));
 
-/**
- * Adjusts the headline (`verdict`) of a lab that is not fully formed, since counting votes does not reveal that.
- * - An interrupted deploy gets the warning icon (`mark`) and colour, unless the headline already shows a danger.
- * - A cluster that the user is still forming by hand loses its warning colour, although it cannot lose a node yet.
- * - In any other lab, an empty second line (`detail`) names the running nodes that are not members.
- */
-export function adjustForLabState(lab: VerdictInput, verdict: Verdict): Verdict {
-  if (lab.forming !== undefined) return adjustForForming(lab, lab.forming, verdict);
+/** Whether the state of a lab is not explained by a run, nor by the user's forming it step by step. */
+const isAtRest = ({ state, forming }: VerdictInput): boolean => state !== 'forming' && forming === undefined;
+
+const listNonMembers = ({ nodes }: VerdictInput): readonly string[] =>
+  nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
+
+/** Returns the amber headline of a lab whose deploy was interrupted, which counting votes does not reveal. */
+export function describeInterruptedDeploy(lab: VerdictInput, ofDatabases: Verdict): Verdict | null {
   const { state, nodes, warnings = [] } = lab;
-  const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
-  const nonMemberNote = describeNonMembers(nonMembers);
-  const detail = verdict.detail || nonMemberNote;
-  if (state === 'incomplete' && verdict.mark !== 'danger' && wasDeployInterrupted(nodes, warnings, nonMembers.length))
-    return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', background: 'warn' };
-  // A `complete` lab only has non-members if it was deployed without a cluster (`form=false`).
-  const isBeingFormedByHand =
-    state === 'complete' && nonMembers.length > 0 && verdict.databaseCells.every(isCellHealthy);
-  // Only a headline that merely warns, or is fine anyway, may be toned down.
-  const isAtWorstAWarning = verdict.background === 'warn' || verdict.mark === 'ok';
-  if (!isBeingFormedByHand || !isAtWorstAWarning) return { ...verdict, detail };
-  // The warning icon becomes the neutral `todo` icon.
-  const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
+  if (!isAtRest(lab) || state !== 'incomplete' || !wasDeployInterrupted(nodes, warnings, listNonMembers(lab).length))
+    return null;
+  const detail = ofDatabases.detail || describeNonMembers(lab) || 'The lab is incomplete';
+  return { ...ofDatabases, detail, mark: 'warn', background: 'warn' };
+}
+
+/**
+ * Returns the headline of a working cluster that other nodes have yet to join. It has no warning colour, although the
+ * cluster cannot lose a node yet. A `complete` lab only has such nodes if it was deployed without a cluster.
+ */
+export function describeUnjoinedNodes(lab: VerdictInput, ofDatabases: Verdict): Verdict | null {
+  const { mark, background, databaseCells } = ofDatabases;
+  const hasUnjoinedNodes = isAtRest(lab) && lab.state === 'complete' && listNonMembers(lab).length > 0;
+  if (!hasUnjoinedNodes || !databaseCells.every(isCellHealthy) || (background !== 'warn' && mark !== 'ok')) return null;
   return {
-    ...verdict,
-    detail: `${nonMemberNote} yet`,
-    mark,
+    ...ofDatabases,
+    detail: `${describeNonMembers(lab)} yet`,
+    mark: mark === 'warn' ? 'todo' : mark,
     background: 'none',
-    databaseCells: withoutBackground(verdict.databaseCells),
+    databaseCells: withoutBackground(databaseCells),
   };
 }
 
 /** Returns e.g. `node-2 and node-3 are not members`, or an empty string if there are no such nodes. */
-function describeNonMembers(nonMembers: readonly string[]): string {
+export function describeNonMembers(lab: VerdictInput): string {
+  const nonMembers = listNonMembers(lab);
   if (nonMembers.length === 0) return '';
   const subject = nonMembers.length > 3 ? `${nonMembers.length} nodes` : formatList(nonMembers);
   return `${subject} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;

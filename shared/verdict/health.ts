@@ -7,6 +7,7 @@ import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
 import { findInterruptionHeadline } from './interruption.ts';
 import { listTraffic } from '../model/workloads.ts';
 import { plural } from '../text/sentences.ts';
+import { listSilentNodes } from './unobserved.ts';
 import { formatInstances } from './workload-forecast.ts';
 
 /**
@@ -93,6 +94,7 @@ export function explainUnhealthy(
   return (
     findInterruptionHeadline(lab)?.detail ??
     describeDownNode(lab) ??
+    listSilentNodes(lab).map((node) => `${node} is silent`)[0] ??
     obstacles[0]?.why ??
     (lab.state === 'complete' ? null : unfinishedReasons[lab.state]) ??
     describeDegradedDatabase(databaseSummaries) ??

@@ -7,21 +7,25 @@ import type { Verdict, VerdictInput } from './verdict-types.ts';
  * are the codes of its warnings, each with the headline that it puts in place of the cluster's.
  */
 const headlineByCode: Readonly<Record<WarningCode, Pick<Verdict, 'text' | 'mark'>>> = {
-  'computer/overloaded': { text: 'Unknown', mark: 'todo' },
   'computer/waking': { text: 'Checking…', mark: 'run' },
   'engine/away': { text: 'Unknown', mark: 'stopped' },
   'engine/restarted': { text: 'Stopped', mark: 'stopped' },
   'lab/starting': { text: 'Starting…', mark: 'run' },
 };
 
+/** The notice about silent nodes. Their headline is calculated, and the notice is only informational beside a fault. */
+const silenceCode = 'computer/overloaded';
+
 type WarnedLab = Pick<VerdictInput, 'warnings'>;
 
 /** Returns the warning about the interruption that keeps the cluster's state from being known now, or null. */
 export const findInterruption = ({ warnings = [] }: WarnedLab): Warning | null =>
-  warnings.find(({ code }) => code in headlineByCode) ?? null;
+  warnings.find(({ code, informational }) => code in headlineByCode || (code === silenceCode && !informational)) ??
+  null;
 
 /** Whether a warning is about an interruption, or about a sleep from which the lab has already recovered. */
-export const isAboutInterruption = ({ code }: Warning): boolean => code in headlineByCode || code === 'computer/slept';
+export const isAboutInterruption = ({ code }: Warning): boolean =>
+  code in headlineByCode || code === silenceCode || code === 'computer/slept';
 
 /** Splits the message about an interruption into its first sentence, without a full stop, and the other sentences. */
 export function splitInterruptionMessage({ message }: Warning): { readonly title: string; readonly body: string } {

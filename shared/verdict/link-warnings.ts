@@ -3,6 +3,7 @@ import { getClientTraffic, getPeerTraffic } from './mark-links.ts';
 import { isCutFrom, type Replica } from '../model/replica.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
+import { hasFailed } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { LabLink } from '../model/link.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
@@ -127,7 +128,7 @@ function healAdvice({ name, databases }: WarnedLab, endsByItself: boolean): Advi
 function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): readonly Warning[] {
   const { state, needed, voters, members } = getTally(database);
   if (state !== 'lost') return [];
-  const unresponsiveMembers = database.replicas.filter(({ node, answers }) => !answers && members.includes(node));
+  const unresponsiveMembers = database.replicas.filter((one) => hasFailed(one) && members.includes(one.node));
   const unresponsiveNote =
     unresponsiveMembers.length === 0
       ? ''

@@ -4,15 +4,17 @@ import { hasElections } from '../model/replication.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { Quorum, Tally } from '../model/quorum.ts';
 import { computeMargin } from './write-requirements.ts';
+import { isOnSilentNode, tallyWithSilence } from './unobserved.ts';
 import { countVotes } from './votes.ts';
 
 /**
  * Returns a database's tally: which replicas currently work, and which lead. A quorum-based database is tallied by its
  * votes, and any other by its active replicas.
  */
-export const getTally = memoisePerView((database): Tally =>
-  hasElections(database) ? countVotes(database) : tallyActiveReplicas(database),
-);
+export const getTally = memoisePerView((database): Tally => {
+  const count = hasElections(database) ? countVotes : tallyActiveReplicas;
+  return database.replicas.some(isOnSilentNode) ? tallyWithSilence(database, count) : count(database);
+});
 
 /** Returns a database's tally together with `canLose`, the number of further nodes that it can lose. */
 export const getQuorum = memoisePerView((database): Quorum => {

@@ -121,6 +121,8 @@ export function stopsWrites({ withoutQuorum }: Partial<Pick<StripCell, 'withoutQ
 export function describeDatabaseStatus(database: DatabaseView, labDatabases: readonly DatabaseView[] = []): string {
   if (hasNoReplicas(database)) return 'no members · not formed yet';
   const quorum = getQuorum(database);
+  if (!quorum.votes && quorum.state !== 'split' && quorum.silent?.length)
+    return `${quorum.silent.length} of ${quorum.members.length} not seen`;
   const reason = quorum.state === 'lost' ? findQuorumWaitReason(database) : null;
   if (reason !== null) return `waiting for ${reason}`;
   return quorum.votes || quorum.state === 'unknown'
@@ -133,7 +135,9 @@ export function describeDatabaseStatus(database: DatabaseView, labDatabases: rea
  * `unknown · no response`.
  */
 export function describeQuorum(quorum: Quorum): string {
-  const { state, voters, answering, needed, canLose, asking } = quorum;
+  const { state, voters, answering, needed, canLose, asking, silent = [] } = quorum;
+  if (silent.length > 0 && state !== 'lost' && voters > 0)
+    return `${silent.length} of ${voters} not seen · ${answering} voting`;
   if (state === 'unknown' && asking) return 'unknown · checking';
   if (state === 'unknown') return `unknown · ${answering === 0 ? 'no response' : 'still checking'}`;
   if (state === 'lost') return `${answering} of ${voters} voting · needs ${needed - answering} more`;
@@ -141,7 +145,8 @@ export function describeQuorum(quorum: Quorum): string {
 }
 
 function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): string {
-  if (quorum.state === 'unknown' || database.traits.leaderless === true) return '';
+  const isUnknown = quorum.state === 'unknown' && (quorum.silent === undefined || quorum.leader === null);
+  if (isUnknown || database.traits.leaderless === true) return '';
   if (!quorum.votes && quorum.leaders.length > 0) return describeActiveNodes(database, quorum);
   const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
   if (quorum.leader !== null) return `${quorum.leader} leads${term}`;

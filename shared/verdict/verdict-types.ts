@@ -2,7 +2,7 @@ import type { DatabaseView } from '../model/database.ts';
 import type { LabState, SnapshotPause } from '../model/lab.ts';
 import type { NetworkView } from '../model/lab-network.ts';
 import type { NodeExitReason, NodeState } from '../model/node.ts';
-import type { Millis } from '../model/observed.ts';
+import type { Millis, Observed } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { SeverityColour, StripCell } from './strip-cell.ts';
 import type { Forming } from '../model/forming.ts';
@@ -43,6 +43,8 @@ export interface Verdict {
    * small to lose a node.
    */
   readonly healthy: boolean;
+  /** Set if it depends on silent nodes whether clients can write, or what the lab can lose. */
+  readonly isUnobserved?: true;
 }
 
 /** The parts of a LabView or LabSummary that the verdict needs. */
@@ -67,7 +69,7 @@ export interface VerdictInput {
     readonly host?: string;
     readonly zone?: string;
     /** The result of polling the node. Missing in a LabSummary. */
-    readonly answers?: { readonly answers: boolean; readonly asking?: true };
+    readonly answers?: Pick<Observed, 'answers' | 'asking' | 'silentSince'>;
   }[];
   /** Missing in a LabSummary. */
   readonly networks?: readonly Pick<NetworkView, 'name' | 'role' | 'links'>[];

@@ -1,6 +1,6 @@
 import { listWriteRequirements } from './can-write.ts';
 import type { DatabaseView } from '../model/database.ts';
-import { buildFormingVerdict, adjustForLabState } from './half-formed.ts';
+import { buildFormingVerdict } from './half-formed.ts';
 import { describeFailingTraffic, explainUnhealthy } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 import type { SnapshotPause } from '../model/lab.ts';
@@ -8,11 +8,12 @@ import type { Millis } from '../model/observed.ts';
 import { buildMarginVerdict } from './margin.ts';
 import { listObstacles } from './write-requirements.ts';
 import { getTally } from './quorum.ts';
-import { buildStripCell, hasNoReplicas, type SeverityColour } from './strip-cell.ts';
+import { buildStripCell, hasNoReplicas, type SeverityColour, type StripCell } from './strip-cell.ts';
 import { buildOutageHeadline } from './outage-headline.ts';
 import { findInterruptionHeadline } from './interruption.ts';
-import { adjustForNodeWork } from './node-work-headline.ts';
-import { adjustForWorkloads } from './workload-headline.ts';
+import { chooseHeadline } from './ranking.ts';
+import { intersectCases } from './unobserved-headline.ts';
+import { assumeCase, listSilentNodes } from './unobserved.ts';
 
 const concealedVerdict: Verdict = {
   ...buildFormingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
@@ -22,55 +23,53 @@ const concealedVerdict: Verdict = {
 /**
  * Computes a lab's verdict (its headline). If something keeps clients from writing now (an *obstacle*), the verdict
  * says why. Otherwise it says which nodes the lab can lose (`expendable`), and how many at once (`margin`). A
- * challenge, a snapshot, an interruption or unfinished checks replace that text, and so do packets of instances that
- * do not arrive.
+ * challenge, a snapshot or an interruption hides all that. With silent nodes, it is what holds whether they work or
+ * not. {@link chooseHeadline} then ranks it against the lab's other concerns.
  *
  * A verdict's `mark` is its status icon, where `run` means in progress, and `todo` means not known. Its `databaseCells`
  * are the summaries of the databases in the strip.
  */
 export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;
-  const { saving: snapshotPause, unsettled: hasPendingChecks } = lab;
-  if (snapshotPause !== undefined) return getSnapshotVerdict(lab, snapshotPause, now);
-  // The state `forming` means that any run is changing the lab. Databases that have not formed yet then do not count as
-  // failed.
-  const isChanging = lab.state === 'forming';
-  const unformedDatabases = isChanging ? lab.databases.filter(isUnformed) : [];
-  const databaseCells = lab.databases.map((database) =>
-    buildStripCell(database, now, unformedDatabases.includes(database), lab.databases),
-  );
+  if (lab.saving !== undefined) return getSnapshotVerdict(lab, lab.saving, now);
   const interruption = findInterruptionHeadline(lab);
-  if (interruption !== null)
-    return { ...buildFormingVerdict(interruption.text, interruption.detail, databaseCells), mark: interruption.mark };
+  if (interruption !== null) {
+    const { text, detail, mark } = interruption;
+    return { ...buildFormingVerdict(text, detail, buildCells(lab, now)), mark };
+  }
+  const silentNodes = listSilentNodes(lab);
+  if (silentNodes.length === 0) return chooseHeadline(lab, judgeDatabases(lab, now));
+  const judge = (outcome: 'best' | 'worst') => judgeDatabases(assumeCase(lab, outcome), now);
+  const common = intersectCases(lab, silentNodes, { best: judge('best'), worst: judge('worst') });
+  return chooseHeadline(lab, { ...common, databaseCells: buildCells(lab, now) });
+}
+
+/** During any run, the state is `forming`. A database that has not formed yet then has not failed. */
+const listUnformedDatabases = (lab: VerdictInput): readonly DatabaseView[] =>
+  lab.state === 'forming' ? lab.databases.filter(isUnformed) : [];
+
+function buildCells(lab: VerdictInput, now: Millis, unformed = listUnformedDatabases(lab)): readonly StripCell[] {
+  return lab.databases.map((database) => buildStripCell(database, now, unformed.includes(database), lab.databases));
+}
+
+/** Returns the verdict that a lab's databases alone would give it. */
+function judgeDatabases(lab: VerdictInput, now: Millis): Verdict {
+  const unformedDatabases = listUnformedDatabases(lab);
+  const databaseCells = buildCells(lab, now, unformedDatabases);
   const requirements = listWriteRequirements(lab);
   const obstacles = listObstacles(requirements, /* lost nodes */ []);
-  const partialVerdict =
+  const verdict =
     obstacles.length === 0 && unformedDatabases.length === 0
       ? buildMarginVerdict(lab, databaseCells, requirements)
       : { ...buildOutageHeadline(lab, databaseCells, obstacles, unformedDatabases), expendable: [], margin: 0 };
-  const verdict = {
-    ...partialVerdict,
-    databaseCells,
-    healthy: explainUnhealthy(lab, databaseCells, obstacles) === null,
-  };
+  const state = { databaseCells, healthy: explainUnhealthy(lab, databaseCells, obstacles) === null };
   // Do not promise a margin while checks that could lower it are still running.
-  if (hasPendingChecks === true && verdict.mark === 'ok' && describeFailingTraffic(lab) === null)
-    return adjustForNodeWork(lab, {
-      databaseCells,
-      healthy: verdict.healthy,
-      background: verdict.background,
-      text: 'Checking…',
-      detail: 'Some checks have not ended',
-      mark: 'run',
-      expendable: [],
-      margin: 0,
-    });
+  if (lab.unsettled === true && verdict.mark === 'ok' && describeFailingTraffic(lab) === null) {
+    const checking = buildFormingVerdict('Checking…', 'Some checks have not ended', databaseCells);
+    return { ...checking, ...state, background: verdict.background };
+  }
   // During a run, what is not known yet is shown as in progress.
-  // Otherwise, votes do not reveal an interrupted deploy, or a cluster that the user is still forming by hand.
-  const databaseVerdict = isChanging
-    ? { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark }
-    : adjustForLabState(lab, verdict);
-  return adjustForNodeWork(lab, adjustForWorkloads(lab, databaseVerdict));
+  return { ...verdict, ...state, mark: lab.state === 'forming' && verdict.mark === 'todo' ? 'run' : verdict.mark };
 }
 
 /** A snapshot pauses the nodes, which is no fault of the lab, so the verdict from before the snapshot is shown. */

@@ -1,31 +1,19 @@
-import { listLiveInstances, listTraffic, type WorkloadsView } from '../model/workloads.ts';
+import { listLiveInstances, listTraffic } from '../model/workloads.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { describeFailingTraffic, describeFirstFault } from './health.ts';
 import type { Verdict, VerdictInput } from './verdict-types.ts';
 
 /**
- * Adds a lab's instances and their traffic to the headline of its databases. The first case that applies decides:
- * 1. Packets fail. That becomes the headline: red if none arrives, and amber if some do. An amber failure does not
- *    replace the outage of a database, and is only added to it.
- * 2. A database has an outage, but packets arrive. The second line says so.
- * 3. The second line is empty. It gets the number of instances, and the node of the gateway.
- *
- * The margin, the expendable nodes and the `clause` are about writes, and stay as they are.
+ * Returns the headline of a lab whose instances' packets fail: red if none arrives, and amber if some do. The margin,
+ * the expendable nodes and the `clause` are about writes, and stay as they are.
  */
-export function adjustForWorkloads(lab: VerdictInput, verdict: Verdict): Verdict {
+export function describeLostTraffic(lab: VerdictInput, verdict: Verdict): Verdict | null {
   const { workloads } = lab;
-  if (workloads === undefined) return verdict;
-  const arriving = listTraffic(workloads, 'arrives');
   const failure = describeFailingTraffic(lab);
+  if (workloads === undefined || failure === null) return null;
+  const arriving = listTraffic(workloads, 'arrives');
   const hasOutage = verdict.mark === 'danger';
   const host = workloads.uplink?.host.node;
-  if (failure === null) {
-    if (!hasOutage) return { ...verdict, detail: verdict.detail || describePlacement(workloads) };
-    if (arriving.length === 0) return verdict;
-    const destination = arriving.every(({ to }) => to === host) ? host : 'each other';
-    return { ...verdict, detail: joinNotes(verdict.detail, `Instances still reach ${destination}`) };
-  }
-  if (hasOutage && arriving.length > 0) return { ...verdict, detail: joinNotes(verdict.detail, failure) };
   // The warnings about traffic only repeat the failure, unless they have a cause.
   const cause = describeFirstFault(lab, ({ code }) => !code.startsWith('traffic/')) ?? '';
   const detail = hasOutage ? joinNotes(verdict.text, verdict.detail) : joinNotes(cause, failure);
@@ -39,8 +27,18 @@ export function adjustForWorkloads(lab: VerdictInput, verdict: Verdict): Verdict
 
 const joinNotes = (...notes: readonly string[]): string => notes.filter((note) => note !== '').join(' · ');
 
-/** Returns e.g. `4 instances run on 3 nodes. The gateway is on node-2`. */
-function describePlacement({ instances, uplink }: WorkloadsView): string {
+/** Says how the packets of instances fare while a database has an outage. Empty if none is known to arrive or fail. */
+export function describeTrafficDuringOutage(lab: VerdictInput): string {
+  const arriving = listTraffic(lab.workloads, 'arrives');
+  const host = lab.workloads?.uplink?.host.node;
+  const destination = arriving.every(({ to }) => to === host) ? host : 'each other';
+  return describeFailingTraffic(lab) ?? (arriving.length === 0 ? '' : `Instances still reach ${destination}`);
+}
+
+/** Returns e.g. `4 instances run on 3 nodes. The gateway is on node-2`. Empty for a lab without instances. */
+export function describePlacement({ workloads }: VerdictInput): string {
+  if (workloads === undefined) return '';
+  const { instances, uplink } = workloads;
   const running = instances.filter(({ state }) => state === 'running');
   const nodeCount = new Set(running.map(({ node }) => node)).size;
   const sentences: string[] = [];

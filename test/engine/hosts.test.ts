@@ -117,7 +117,7 @@ it('a lost host is shown as such, and its nodes come back with it', async () => 
   const away = await until(
     async () => {
       const view = await inspect();
-      return view.warnings.some(({ code }) => code === 'host/away') && headline(view).startsWith('Cannot')
+      return view.warnings.some(({ code }) => code === 'host/away') && headline(view).startsWith('Cannot lose')
         ? view
         : null;
     },

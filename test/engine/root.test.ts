@@ -1,6 +1,5 @@
-import { join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
+import { recipeNames } from './shipped-recipes.ts';
 import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { buildMinimalRecipeFiles, createFolderWithFiles } from '../fakes/own-recipes.ts';
 import { buildCli, inspectWithCli, quorate } from './quorate.ts';
@@ -21,11 +20,6 @@ async function deploy(recipe: string, ...args: readonly string[]): Promise<void>
   onTestFinished(async () => void (await quorate('destroy', lab, '--yes')), 120_000);
   await expectQuorateSucceeds('deploy', recipe, '--name', lab, ...(smallestLabs[recipe] ?? ['--nodes', '1']), ...args);
 }
-
-/** The built-in and shipped recipes, without those that the user of this machine has added. */
-const recipeNames = [
-  ...createRecipeStore({ stateFolder: join(import.meta.dirname, '..', 'output', 'no-recipes') }).keys(),
-];
 
 const labs: readonly (readonly [recipe: string, ...settings: string[]])[] = [
   ...recipeNames.filter((recipe) => recipe !== 'ovn-pacemaker').map((recipe) => [recipe] as const),

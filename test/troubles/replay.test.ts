@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { formatInspection } from '../../electron/cli/labs/inspect.ts';
 import { buildLabInspection } from '../../electron/cli/labs/inspection.ts';
 import { addHintsFromWarning, buildInitialHints } from '../../electron/features/challenges/diagnose.ts';
@@ -25,13 +25,6 @@ import { hasRecording, describeRecordingRenewal, readRecording, recordingsFolder
 import { replayView, replayWrites } from './replay.ts';
 import { listSiblingsWithTrouble, getRecipeSubject, type RecipeSubject } from './subjects.ts';
 import { isInformationalWarning } from '../../shared/verdict/health.ts';
-import { suspensions } from '../../electron/lib/suspensions.ts';
-
-// A recording's timeouts have nothing to do with the load of the machine that replays it.
-beforeEach(() => {
-  const stall = vi.spyOn(suspensions, 'findLatestStall').mockReturnValue(null);
-  return () => stall.mockRestore();
-});
 
 // Every expectation comes from the trouble, or from what the real client got.
 

@@ -224,6 +224,7 @@ const unresponsiveLabels: Partial<Record<ReplicaKind, string>> = {
 /** Describes a replica's role or, if the replica does not respond, why it does not. */
 function describeReplicaRole(replica: Replica): string {
   if (replica.answers) return replica.role ?? replica.kind;
+  if (replica.silentSince !== undefined) return 'not seen';
   return unresponsiveLabels[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
 }
 
@@ -244,8 +245,8 @@ function formatMembers({ members, nodes }: LabView): string[] {
   const formatResponds = ({ name, node: nodeName = name }: MemberView) => {
     const node = nodes.find((candidate) => candidate.name === nodeName);
     if (node === undefined) return '';
-    const { answers: isResponding } = node.answers;
-    return isResponding ? 'yes' : 'no';
+    if (node.answers.silentSince !== undefined) return 'not seen';
+    return node.answers.answers ? 'yes' : 'no';
   };
   const rows = members.map((member) => [
     member.name,

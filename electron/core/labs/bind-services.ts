@@ -2,7 +2,8 @@ import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { CallName } from '../../../shared/rpc/rpc.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { readLabId } from '../../engines/lab-id.ts';
-import { withOverrides, type LabBinding } from './lab-binding.ts';
+import { withOverrides } from '../../lib/with-overrides.ts';
+import type { LabBinding } from './lab-binding.ts';
 
 type Caller = Pick<BackendClient, 'call'>;
 type Lister = Pick<Engine, 'list'>;

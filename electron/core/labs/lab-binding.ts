@@ -2,6 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { createLabId, fetchLabId, readLabId } from '../../engines/lab-id.ts';
 import { labelKeys } from '../../engines/labels.ts';
+import { withOverrides } from '../../lib/with-overrides.ts';
 
 /**
  * Ties work that outlasts a moment to one lab, so that it never acts on a later lab of the same name. A binding without
@@ -60,16 +61,6 @@ export class LabBinding {
 /** Whether an error says that another lab has taken the name of a bound lab. */
 export const isLabReplacedError = (error: unknown): boolean =>
   error instanceof LabError && error.reason === 'lab-replaced';
-
-/** Returns an object that behaves like `service`, except for `overrides`. */
-export const withOverrides = <Service extends object>(service: Service, overrides: Partial<Service>): Service =>
-  new Proxy(overrides, {
-    get: (_overrides, name) => {
-      if (Object.hasOwn(overrides, name)) return Reflect.get(overrides, name);
-      const value: unknown = Reflect.get(service, name);
-      return typeof value === 'function' ? value.bind(service) : value;
-    },
-  }) as Service;
 
 /**
  * Returns an engine that checks each listing of the bound lab, which makes calls by a node's id safe too. It also

@@ -268,7 +268,7 @@ export class LabWatch {
     }
     const observations = this.#views.readObservations(this.#viewContext);
     const view = this.buildView(observations);
-    if (view === null || this.#views.isCausePending) return;
+    if (view === null) return;
     // A view that was built without observers only has the engine's listing, and is not worth keeping.
     if (view.observed) {
       this.dependencies.recorder.recordView(view, observations?.network ?? null);

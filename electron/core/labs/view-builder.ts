@@ -16,6 +16,7 @@ import { QuoteStabiliser } from './quote-stabiliser.ts';
 import type { Excuse } from './status/excuses/excuse.ts';
 import { Interruptions } from './status/excuses/interruptions.ts';
 import { Recovery } from './status/excuses/recovery.ts';
+import { Silence } from './status/excuses/silence.ts';
 import { StartAfterRestart } from './status/excuses/start-after-restart.ts';
 import { runPasses } from './status/passes.ts';
 import { shouldFormCluster } from '../recipes/by-hand.ts';
@@ -41,7 +42,7 @@ export interface ViewContext {
   readonly isDeploy: boolean;
 }
 
-interface ViewBuilderDependencies extends Pick<LabObserverDependencies, 'lab' | 'engine' | 'now'> {
+interface ViewBuilderDependencies extends Pick<LabObserverDependencies, 'lab' | 'now'> {
   readonly exitTracker: NodeExitTracker;
 }
 
@@ -55,10 +56,11 @@ export class LabViewBuilder {
   #formerMembers = new FormerMembers();
   /** Remembers the faults that have just ended, to explain the warnings that outlast them. */
   #recovery = new Recovery();
+  readonly #silence = new Silence();
   readonly #linkChange = new LinkChange();
   /** Keeps the error texts that warnings quote from changing with each poll. */
   readonly #quotes = new QuoteStabiliser();
-  /** Names sleep, overload or a restart of the engine in place of the faults that they seem to be. */
+  /** Names sleep or a restart of the engine in place of the faults that they seem to be. */
   #interruptions: Interruptions;
   readonly #start: StartAfterRestart;
 
@@ -70,17 +72,12 @@ export class LabViewBuilder {
   ) {
     this.#debouncer = new ProblemDebouncer(onChange);
     this.#start = new StartAfterRestart(dependencies.now, onChange);
-    this.#interruptions = new Interruptions(dependencies.engine, dependencies.now, this.#start, onChange);
+    this.#interruptions = new Interruptions(this.#start, onChange);
   }
 
   /** Whether a warning was left out of the last view, but may still appear. */
   get holdsWarningsBack(): boolean {
     return this.#debouncer.waiting || this.#interruptions.isWaiting;
-  }
-
-  /** True if the last view has timeouts whose cause is still being found out. It must not be sent. */
-  get isCausePending(): boolean {
-    return this.#interruptions.isCausePending;
   }
 
   /**
@@ -174,12 +171,7 @@ export class LabViewBuilder {
   endObservation(): void {
     this.resetDebouncer();
     this.#interruptions.close();
-    this.#interruptions = new Interruptions(
-      this.dependencies.engine,
-      this.dependencies.now,
-      this.#start,
-      this.onChange,
-    );
+    this.#interruptions = new Interruptions(this.#start, this.onChange);
   }
 
   /** Forgets the past of a lab that is gone, since a new lab can get its name. */
@@ -205,6 +197,7 @@ export class LabViewBuilder {
       findEndingNodesExcuse(view, this.dependencies.exitTracker),
       this.#linkChange.findExcuse(view),
       this.#interruptions.findExcuse(view, listing, settled, isCertain),
+      ...this.#silence.listExcuses(view),
     ].filter((excuse) => excuse !== null);
   }
 }

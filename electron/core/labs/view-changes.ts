@@ -6,6 +6,7 @@ import { findFencer } from '../../../shared/model/fencing.ts';
 import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { isUnobserved } from '../../../shared/model/observed.ts';
 import type { Quorum } from '../../../shared/model/quorum.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { mapRouterAliases } from '../../../shared/model/logical-view.ts';
@@ -251,7 +252,7 @@ export class ViewChanges {
   #diffNodes(view: LabView): readonly EventDraft[] {
     return view.nodes.flatMap((node): readonly EventDraft[] => {
       const { observedAt: lastResponseAt, answers: isResponding } = node.answers;
-      if (lastResponseAt === null) return [];
+      if (lastResponseAt === null || isUnobserved(node.answers)) return [];
       const state = isResponding ? 'answers' : 'silent';
       const was = this.#replaceLastValue(`node ${node.name}`, state);
       if (was === undefined || was === state) return [];

@@ -31,6 +31,8 @@ export interface PathOptions {
   readonly frequency: 'often' | 'rarely';
   /** The nodes on which clients can run now, the preferred one first. */
   readonly listClients: () => readonly string[];
+  /** Whether nothing comes through from a client's node. Its attempt then has no result. By default, none is silent. */
+  readonly isSilent?: (clientNode: string) => boolean;
   /**
    * The node from which the attempt is repeated if there is only one client and the server refuses it. A refusal shows
    * that the network works, so this can be the server's own node.
@@ -149,24 +151,34 @@ export class ClientPath {
     if (hasSucceededEarly || this.#isClosed) return earlyResult;
     const secondAttempt = this.#tryFrom(secondClient);
     const fasterResult = await Promise.race([firstAttempt, secondAttempt]);
-    if (fasterResult.error === null) return fasterResult;
+    if (fasterResult?.error === null) return fasterResult;
     const bothResults = await Promise.all([firstAttempt, secondAttempt]);
-    return bothResults.find(({ error }) => error === null) ?? bothResults[0];
+    return bothResults.find((result) => result?.error === null) ?? bothResults[0] ?? bothResults[1];
   }
 
   /**
    * If the server has refused an attempt, repeats it from the fallback client, to tell a bad login from a server that
    * refuses everyone. Returns the fallback client's result if it gets through, and otherwise `result`.
    */
-  async #retryIfRefused(result: PathResult): Promise<PathResult> {
+  async #retryIfRefused(result: PathResult | null): Promise<PathResult | null> {
+    if (result === null) return null;
     const { fallbackClient = result.clientNode } = this.options;
     const wasRefused = result.error?.code === 'source/unreadable';
     if (!wasRefused || fallbackClient === result.clientNode) return result;
     const fallbackResult = await this.#tryFrom(fallbackClient);
-    return fallbackResult.error === null ? fallbackResult : result;
+    return fallbackResult?.error === null ? fallbackResult : result;
   }
 
-  async #tryFrom(clientNode: string): Promise<PathResult> {
+  /** Returns null as soon as the client's node is silent, since the attempt may then never end. */
+  async #tryFrom(clientNode: string): Promise<PathResult | null> {
+    const attempt = this.#connectFrom(clientNode);
+    for (;;) {
+      const result = await withFallback(attempt, pathTimesMs.firstClientHeadStart, null, { ref: false });
+      if (result !== null || this.#isClosed || this.options.isSilent?.(clientNode) === true) return result;
+    }
+  }
+
+  async #connectFrom(clientNode: string): Promise<PathResult> {
     try {
       await this.options.connectFrom(clientNode);
       return { clientNode, error: null };

@@ -349,13 +349,16 @@ class ClientPaths implements ObserverPart {
   #openPath(key: string, target: ClientTarget): ClientPath {
     const { lab, probe } = this;
     const isUsualTarget = !isLoginTarget(target) && target.clientsWithThisAddress === undefined;
+    const getSockets = (node: string) => lab.getSockets(lab.nodes.findByName(node)?.id ?? '');
+    const isSilentNode = (node: string) => getSockets(node).clock?.silentSince != null;
     return new ClientPath({
       frequency: target.acceptsWrites && !isLoginTarget(target) ? 'often' : 'rarely',
       // A refusal may be due to one client's login, so the client on the server's own node then repeats the attempt.
       fallbackClient: probe.hasLoginPerClient === true && isUsualTarget ? target.node : undefined,
-      listClients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
+      listClients: () => this.#listTargetClients(this.#targets.get(key) ?? target).filter((one) => !isSilentNode(one)),
+      isSilent: isSilentNode,
       connectFrom: (clientNode) => {
-        const sockets = lab.getSockets(lab.nodes.findByName(clientNode)?.id ?? '');
+        const sockets = getSockets(clientNode);
         const timeoutMs = target.isFallback
           ? fallbackTimeout.baseMs + fallbackTimeout.roundTrips * lab.links.worstDelayMs
           : attemptTimeoutMs;

@@ -5,9 +5,11 @@ import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
-import { LabSockets } from '../../engines/nodes/lab-sockets.ts';
+import type { LabSockets } from '../../engines/nodes/lab-sockets.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import { LabNodes } from './lab-nodes.ts';
+import { NodeChannels } from './node-channels.ts';
+import { withSilentNodes } from './silent-nodes.ts';
 import { ProblemDebouncer } from './problem-debouncer.ts';
 import { NodeSources, toWatchedNodes } from './node-sources.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
@@ -36,25 +38,27 @@ const unchangedViewDelayMs = 1500;
  */
 export function observeWith(openWatch: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
-    const sockets = new LabSockets(context.engine);
-    const lifeCycle = new LifeCycle(context, sockets, openWatch);
+    const channels = new NodeChannels(context.engine, {
+      onSilenceChange: () => lifeCycle.reportChange(),
+      onReconnected: () => lifeCycle.follow(channels.nodes),
+    });
+    const lifeCycle = new LifeCycle({ ...context, engine: channels.engine }, channels.sockets, openWatch);
     // Each of these starts its own polling, and returns a function that adds its results to the observations.
     const decorators = [
       ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(lifeCycle)] : []),
       ...(probesPeers ? [probePeers(lifeCycle)] : []),
+      (observations: Observations) => withSilentNodes(observations, channels.mapSilentNodes(lifeCycle.settled)),
     ];
     return {
       updateNodes: (nodes) => {
-        sockets.setTimeoutFactors(nodes);
-        lifeCycle.follow(nodes);
-        sockets.retainOnly(nodes);
+        channels.follow(nodes, () => lifeCycle.follow(channels.nodes));
       },
       current: () => decorators.reduce((observations, decorate) => decorate(observations), lifeCycle.current()),
       isSettled: () => lifeCycle.settled,
       awaitsWarnings: () => lifeCycle.waiting,
       close: () => {
         lifeCycle.close();
-        sockets.close();
+        channels.sockets.close();
       },
     };
   };

@@ -12,16 +12,22 @@ export interface WatchedNode {
   readonly startedAt: Millis | null;
   /** Its addresses on networks from which it is disconnected. */
   readonly disconnectedAddresses: readonly string[];
+  /** How often the channel to the node has broken and was opened again. Missing if it never has. */
+  readonly reconnections?: number;
 }
 
+/** A node as the engine lists it, with what its observer knows about the channel to it. */
+export type ObservedNode = FoundNode & Pick<WatchedNode, 'reconnections'>;
+
 /** Converts the engine's nodes to {@link WatchedNode}s. */
-export function toWatchedNodes(nodes: readonly FoundNode[]): readonly WatchedNode[] {
+export function toWatchedNodes(nodes: readonly ObservedNode[]): readonly WatchedNode[] {
   return nodes.map((node) => ({
     id: node.id,
     name: node.node,
     state: node.state,
     startedAt: node.since,
     disconnectedAddresses: listDetachedAddresses(node),
+    ...(node.reconnections !== undefined && { reconnections: node.reconnections }),
   }));
 }
 
@@ -55,12 +61,13 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
    * Opens and closes sources to match these nodes:
    * - The source of a node that no longer exists is closed and forgotten.
    * - The source of a node that has stopped or restarted is closed, but keeps its last known values.
+   * - The source of a node whose channel has broken is replaced, as if the observation began again.
    * - A running or paused node without an open source gets a new source.
    */
   syncWithNodes(nodes: readonly WatchedNode[]): void {
     this.#nodes = nodes;
     this.#continuouslyRunningNodes ??= new Set(
-      nodes.filter((node) => node.state === 'running').map((node) => node.name),
+      nodes.filter(({ state }) => state === 'running' || state === 'unreachable').map((node) => node.name),
     );
     for (const [name, { source }] of this.#entries)
       if (!nodes.some((node) => node.name === name)) {
@@ -79,6 +86,10 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
         entry.source.close();
         entry.isClosed = true;
         this.#continuouslyRunningNodes.delete(node.name);
+      } else if (entry !== undefined && entry.node.reconnections !== node.reconnections) {
+        entry.source.close();
+        entry.isClosed = true;
+        this.#continuouslyRunningNodes.add(node.name);
       }
       // An outdated response of the engine can list a running node as stopped, so a closed source is reopened even
       // without a restart.
@@ -94,7 +105,11 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
    */
   isAwaitingFirstResponse(node: string): boolean {
     const state = this.#nodes.find((watchedNode) => watchedNode.name === node)?.state;
-    return state === 'running' && this.#continuouslyRunningNodes?.has(node) === true && this.get(node)?.asking === true;
+    const isAsking =
+      state === 'unreachable'
+        ? this.get(node)?.asking !== false
+        : state === 'running' && this.get(node)?.asking === true;
+    return isAsking && this.#continuouslyRunningNodes?.has(node) === true;
   }
 
   close(): void {

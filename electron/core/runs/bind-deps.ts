@@ -1,5 +1,6 @@
 import { fetchLabId, readLabId } from '../../engines/lab-id.ts';
-import { bindEngine, withOverrides, type LabBinding } from '../labs/lab-binding.ts';
+import { withOverrides } from '../../lib/with-overrides.ts';
+import { bindEngine, type LabBinding } from '../labs/lab-binding.ts';
 import type { RunsDeps } from './deps.ts';
 
 /**

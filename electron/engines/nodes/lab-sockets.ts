@@ -1,6 +1,6 @@
 import type { FoundNode } from '../found-resources.ts';
 import type { NodeAccess } from '../node-access.ts';
-import { NodeSockets } from './node-sockets.ts';
+import { NodeSockets, type ChannelListener } from './node-sockets.ts';
 
 /**
  * Holds one `NodeSockets` for each node of a lab. The lab's sources share them, so that each node runs only a single
@@ -9,11 +9,15 @@ import { NodeSockets } from './node-sockets.ts';
 export class LabSockets {
   readonly #byId = new Map<string, NodeSockets>();
 
-  constructor(private readonly engine: Pick<NodeAccess, 'attach'>) {}
+  /** @param observe is given if the sockets serve an observer, and returns its listener for a node */
+  constructor(
+    private readonly engine: Pick<NodeAccess, 'attach'>,
+    private readonly observe?: (id: string) => ChannelListener,
+  ) {}
 
   /** Returns the sockets of a node, creating them on first use. @param id the engine's id of the node */
   getForNode(id: string): NodeSockets {
-    const sockets = this.#byId.get(id) ?? new NodeSockets(this.engine, id);
+    const sockets = this.#byId.get(id) ?? new NodeSockets(this.engine, id, this.observe?.(id));
     this.#byId.set(id, sockets);
     return sockets;
   }

@@ -204,3 +204,18 @@ test('gives up a program that never responds, and starts another one for the nex
   expect(fromNext.closed).toBeNull();
   vi.useRealTimers();
 });
+
+test("keeps an observer's connections until a new relay runs, and answers pings through that one", async () => {
+  await listen('echo', (socket) => socket.pipe(socket));
+  let closedAtReconnection: string | null = 'never';
+  const onReconnected = () => (closedAtReconnection = received.closed);
+  sockets = new NodeSockets(node.engine, node.id, { onSilenceChange: () => {}, onReconnected });
+  const socket = sockets.open(path('echo'));
+  const received = record(socket);
+  socket.write('a');
+  await vi.waitFor(() => expect(received.text).toBe('a'), 10_000);
+  node.killProgram();
+  await vi.waitFor(() => expect(received.closed).not.toBeNull(), 10_000);
+  await sockets.clock?.waitForContact();
+  expect([closedAtReconnection, node.programs.started, sockets.clock?.lapseCount]).toEqual([null, 2, 1]);
+});

@@ -1,12 +1,13 @@
 import type { Duplex } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
-import type { TextStream } from '../../../shared/ovsdb/session.ts';
+import type { TextStream, Timers } from '../../../shared/ovsdb/session.ts';
 import type { AttachedProcess, NodeAccess } from '../node-access.ts';
 import { FrameReader, encodeFrame } from '../commands/frames.ts';
 import { buildNodeProgramCommand } from '../commands/program.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { createSocketStream, type SocketInput, type SocketListener } from './byte-stream.ts';
+import { NodeClock } from './node-clock.ts';
 
 /** A connection to a Unix socket in a node. */
 export interface NodeSocket extends TextStream {
@@ -39,11 +40,20 @@ export interface RequestOnDisconnect {
   readonly errorText: string;
 }
 
+/** How an observer learns about the channel to a node. */
+export interface ChannelListener {
+  /** Called when the node falls silent or its relay breaks, and when it is heard again. */
+  readonly onSilenceChange: () => void;
+  /** Called when a new relay runs in place of a broken one, whose connections are closed afterwards. */
+  readonly onReconnected: () => void;
+}
+
 const newlineByte = 10;
 
-/** The types of frames. `hello` and `requestOnDisconnect` belong to no connection. */
+/** The types of frames. `hello`, `ping` and `requestOnDisconnect` belong to no connection. */
 const frameType = {
   hello: 'H',
+  ping: 'P',
   open: 'O',
   listening: 'L',
   absent: 'A',
@@ -57,12 +67,15 @@ const noConnectionId = 0;
 
 /** How long the relay has to send its hello frame. The relay waits equally long for the reply. */
 const helloTimeoutMs = 15_000;
+/** The pause before an observer's relay is started again. A relay that ends usually does because its node has. */
+const restartDelayMs = 500;
 
 /**
  * Gives access to the sockets in one node. All connections are multiplexed over one relay program in the node,
  * `resources/node-programs/relay.pl`. The relay starts with the first connection, and exits on `close`. Both sides send
  * frames: a one-letter type, the id of a connection, and a payload. The relay's first frame is a hello. If the relay
- * exits, all connections close, and the next connection starts a new relay.
+ * exits, all connections close, and the next connection starts a new relay. For an observer, that would look like a
+ * failure of the servers. So its connections only fall silent, until a new relay runs or the node is known to be down.
  * A path is a Unix socket, or has a prefix that `relay.pl` documents, such as `tcp:`, `file:` or `peer:`. Data from a
  * `peer:` path carries the time at which it arrived in the node.
  */
@@ -83,10 +96,36 @@ export class NodeSockets {
   /** The factor by which timeouts are scaled for this node (`FoundNode.timeoutFactor`). */
   timeoutFactor = 1;
 
+  /** Measures the timeouts of an observer's requests. Null for any other user, to whom silence is a failure. */
+  readonly clock: NodeClock | null;
+  /** The timers for the timeouts of requests. */
+  readonly timers: Timers;
+  /** What closes each connection whose relay has broken. */
+  #closeOrphans: (() => void)[] = [];
+  #cancelRestart: (() => void) | null = null;
+
+  /** @param observer is given if the sockets serve an observer */
   constructor(
     private readonly engine: Pick<NodeAccess, 'attach'>,
     private readonly nodeId: string,
-  ) {}
+    private readonly observer?: ChannelListener,
+  ) {
+    const sendPing = () => (this.#relay === null ? this.#requestRelay() : this.#send(frameType.ping));
+    const getTimeoutFactor = () => this.timeoutFactor;
+    this.clock = observer ? new NodeClock({ sendPing, getTimeoutFactor, onChange: observer.onSilenceChange }) : null;
+    this.timers = this.clock ?? nodeTimers;
+  }
+
+  /** Whether what the connections report is out of date, because the node is silent or its relay has broken. */
+  get isCutOff(): boolean {
+    return this.clock?.silentSince != null || this.#closeOrphans.length > 0;
+  }
+
+  /** Takes the engine's word on whether the node is paused or stopped. If so, nothing waits for a relay any longer. */
+  setDown(isDown: boolean): void {
+    this.clock?.setDown(isDown);
+    if (isDown && this.#relay === null) this.#failWaiting('the node is not running');
+  }
 
   /** Opens a text connection to a socket. If nothing listens yet, writes are buffered and sent later. */
   open(path: string): NodeSocket {
@@ -162,6 +201,8 @@ export class NodeSockets {
     if (this.#encodedRequestOnDisconnect !== '') this.setRequestOnDisconnect(null);
     this.#relay?.endInput();
     for (const connection of [...this.#connections.values()]) connection.close('closed');
+    this.#cancelRestart?.();
+    this.clock?.setDown(true);
   }
 
   /** Registers a connection, and opens it once the relay runs. Writes are buffered until then. */
@@ -192,7 +233,7 @@ export class NodeSockets {
         else unsent.push(bytes);
       },
       close: () => {
-        if (!isClosed && isOpenInRelay) this.#send(frameType.close, id, new Uint8Array(0));
+        if (!isClosed && isOpenInRelay) this.#send(frameType.close, id);
         end('closed');
       },
     };
@@ -206,7 +247,27 @@ export class NodeSockets {
       return;
     }
     this.#waitingForRelay.push({ run, fail });
-    if (!this.#isStartingRelay) void this.#startRelay();
+    this.#requestRelay();
+  }
+
+  #requestRelay(): void {
+    if (this.#relay === null && !this.#isStartingRelay && this.#cancelRestart === null) void this.#startRelay();
+  }
+
+  #failWaiting(reason: string): void {
+    for (const close of this.#closeOrphans.splice(0)) close();
+    for (const { fail } of this.#waitingForRelay.splice(0)) fail(reason);
+  }
+
+  /** Fails what waits for the relay, or for an observer tries again. */
+  #handleMissingRelay(reason: string): void {
+    if (this.clock === null || this.clock.isDown) return this.#failWaiting(reason);
+    this.#cancelRestart ??= nodeTimers.after(restartDelayMs, () => {
+      this.#cancelRestart = null;
+      if (this.clock?.isDown === true) this.#failWaiting(reason);
+      else this.#requestRelay();
+    });
+    if (this.clock.unansweredPingCount === 0) void this.clock.waitForContact();
   }
 
   /** Starts the relay, sets the deadline for its hello, and opens the waiting connections. On failure, closes them. */
@@ -235,9 +296,10 @@ export class NodeSockets {
         this.#handleRelayExit(attached, stderrTail.trim() || `the relay ended (${code ?? 'node gone'})`),
       );
       for (const { run } of this.#waitingForRelay.splice(0)) run();
+      for (let count = this.clock?.unansweredPingCount ?? 0; count > 0; count--) this.#send(frameType.ping);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      for (const { fail } of this.#waitingForRelay.splice(0)) fail(error.message);
+      this.#handleMissingRelay(error.message);
     } finally {
       this.#isStartingRelay = false;
     }
@@ -248,7 +310,10 @@ export class NodeSockets {
     if (this.#relay !== attached) return;
     this.#relay = null;
     this.#stopWaitingForHello();
-    for (const connection of [...this.#connections.values()]) connection.close(reason);
+    this.#closeOrphans = [...this.#connections.values()].map((connection) => () => connection.close(reason));
+    this.#handleMissingRelay(reason);
+    this.clock?.handleBreak();
+    if (this.isCutOff) this.observer?.onSilenceChange();
   }
 
   #sendRequestOnDisconnect(): void {
@@ -256,7 +321,7 @@ export class NodeSockets {
     this.#send(frameType.requestOnDisconnect, noConnectionId, bytes);
   }
 
-  #send(type: FrameType, id: number, bytes: Uint8Array): void {
+  #send(type: FrameType, id = noConnectionId, bytes?: Uint8Array): void {
     this.#relay?.write(encodeFrame(type, id, bytes));
   }
 
@@ -279,14 +344,22 @@ export class NodeSockets {
     this.#handleRelayExit(attached, reason.trim());
   }
 
+  #handleHello(): void {
+    // The reply shows the relay that its stdin works.
+    this.#send(frameType.hello);
+    const orphans = this.#closeOrphans.splice(0);
+    if (orphans.length > 0) this.observer?.onReconnected();
+    for (const close of orphans) close();
+  }
+
   /**
    * Handles a frame from the relay. A frame of any other type than these closes its connection, with the payload as the
    * reason.
    */
   #handleFrame(type: string, id: number, bytes: Uint8Array): void {
     this.#stopWaitingForHello();
-    // Replying to the hello shows the relay that its stdin works.
-    if (type === frameType.hello) return this.#send(frameType.hello, noConnectionId, new Uint8Array(0));
+    if (type === frameType.hello) return this.#handleHello();
+    if (type === frameType.ping) return this.clock?.handlePong();
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
     if (type === frameType.data) connection.onData(bytes, null);

@@ -1,6 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSockets } from './node-sockets.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
 
 /** The maximum length of a response, e.g. the output of `crm_mon` or `show stat`. */
 const maxResponseChars = 4 * 1024 * 1024;
@@ -30,7 +29,7 @@ export function querySocket(sockets: NodeSockets, request: SocketRequest): Promi
     const stream = sockets.open(socketPath);
     let response = '';
     const unresponsiveError = (reason: string) => new LabError('source/silent', `${node}: ${socketPath}: ${reason}`);
-    const cancelTimer = nodeTimers.after(timeoutMs, () => {
+    const cancelTimer = sockets.timers.after(timeoutMs, () => {
       reject(unresponsiveError(`no response within ${timeoutMs / 1000} s`));
       stream.close();
     });

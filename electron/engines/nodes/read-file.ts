@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { LabError } from '../../../shared/errors.ts';
 import { createFileTooLargeError, maxWholeFileBytes } from '../../lib/file-end.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
 import type { NodeSockets } from './node-sockets.ts';
 import { endOfFile } from './byte-stream.ts';
 
@@ -20,7 +19,7 @@ export async function readNodeFile(
   const stream = sockets.stream(relayAddress);
   const onTimeout = () =>
     stream.destroy(new LabError('source/silent', `${relayAddress} was not read within ${timeoutMs / 1000} s`));
-  const cancelTimer = nodeTimers.after(timeoutMs, onTimeout);
+  const cancelTimer = sockets.timers.after(timeoutMs, onTimeout);
   try {
     const chunks: Uint8Array[] = [];
     let totalBytes = 0;

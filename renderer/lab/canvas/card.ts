@@ -21,7 +21,7 @@ import { buildCardInstances, summariseInstances, type CardInstances } from './wo
 /**
  * The state that a node's card (its box on the canvas) shows. The less obvious ones:
  * - `waiting`: running, but not a member.
- * - `silent`: running, but unresponsive.
+ * - `silent`: running, but unresponsive or unobserved.
  * - `dead`: killed, removed, or exited by itself.
  * - `stopped`: stopped by a user, or never started.
  * - `unknown`: the engine cannot reach the node.
@@ -163,6 +163,7 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
   if (node.cut) return 'cut';
   // A challenge conceals what Quorate observes inside the nodes.
   if (view.concealed === true) return 'running';
+  if (node.answers.silentSince !== undefined) return 'silent';
   const responds = node.answers.answers;
   if (!responds) {
     // The product need not respond on a node that the cluster does not list as a member yet.
@@ -209,6 +210,8 @@ function describeCondition(
     case 'cut':
       return { label: 'network cut', since: null, timePhrasing: 'ago' };
     case 'silent':
+      if (node.answers.silentSince !== undefined)
+        return { label: 'not seen', since: node.answers.silentSince, timePhrasing: 'for' };
       if (node.answers.asking) return { label: 'asking', since: null, timePhrasing: 'for' };
       return node.answers.observedAt === null
         ? { label: 'no response yet', since: null, timePhrasing: 'for' }

@@ -46,11 +46,12 @@ export const replicaKindLabels: Readonly<Record<ReplicaKind, string>> = {
 
 /**
  * Returns the label next to a replica's glyph. It is the first of these that applies:
- * 1. `asking`, until the replica's first response.
+ * 1. `not seen` while its node is silent, and `asking` until the replica's first response.
  * 2. That a standby is not in sync, or has paused its replay.
  * 3. The role: in the product's words if the replica responds, otherwise in Quorate's. A standby's lag is added.
  */
 export function formatReplicaRole(replica: Replica, database: DatabaseView): string {
+  if (replica.silentSince !== undefined) return 'not seen';
   if (replica.asking === true) return 'asking';
   const responds = !['unknown', 'gone', 'stopped', 'frozen', 'none'].includes(replica.kind);
   const replicationStatus = getReplicationStatus(replica, database);

@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { drillTimeoutSeconds, type DrillView, type DrillFault } from '../../../shared/model/drill.ts';
 import type { WireError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { hasFailed } from '../../../shared/model/observed.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import type { ReturnAction } from '../../../shared/verdict/second-primary.ts';
 import { RemedyRunner } from '../../lib/remedies.ts';
@@ -127,7 +128,7 @@ export class DrillTasks {
     if (node === undefined) return false;
     if (fault !== 'process') return node.state === 'paused' || node.state === 'stopped' || node.cut;
     const replicas = view?.databases.find(({ title }) => title === databaseTitle)?.replicas ?? [];
-    return replicas.some((replica) => replica.node === target.node && !replica.answers);
+    return replicas.some((replica) => replica.node === target.node && hasFailed(replica));
   }
 
   /** Repairs the broken node. */

@@ -22,7 +22,7 @@
    * A row for each node that has a replica. Each cell is the node's belief about who leads one database, or null if
    * there is none. A cell's `state` is one of:
    * - `answers`: the server responds. Only then is its belief shown.
-   * - `asking`: its first response is still outstanding.
+   * - `asking`: it is unobserved, since its first response is outstanding or its node is silent.
    * - `silent`: it did not respond in time.
    * - `gone`: the server or its node has exited.
    * - `none`: the node has no replica of this database.
@@ -51,8 +51,9 @@
 
   /** Says how long a node has not responded, up to the moment that the screen shows, which can be in the past. */
   function describeUnresponsiveNode(cells: readonly (LeaderBelief | null)[]): string {
-    if (isAwaitingResponse(cells)) return words.awaitingFirstResponse;
     const lastSeenAt = getLastSeenAt(cells);
+    if (isAwaitingResponse(cells))
+      return lastSeenAt === null ? words.awaitingFirstResponse : words.notSeenFor(lab.preciseShownTime - lastSeenAt);
     return lastSeenAt === null ? words.noResponseYet : words.noResponseFor(lab.preciseShownTime - lastSeenAt);
   }
 

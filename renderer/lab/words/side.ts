@@ -67,6 +67,7 @@ export const sideWords = {
     awaitingFirstResponse: 'Waiting for the first response.',
     noResponseYet: 'no response yet',
     noResponseFor: (ms: number) => `no response for ${formatRoughDuration(ms)}`,
+    notSeenFor: (ms: number) => `not seen for ${formatRoughDuration(ms)}`,
     cellByState: { none: 'none', gone: 'gone', silent: 'unknown', asking: 'asking' },
     votedForItself: 'voted for itself',
     noReplicaResponds: 'No replica of the database responds.',

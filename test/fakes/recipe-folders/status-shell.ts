@@ -4,6 +4,7 @@ import {
   statusScriptVariable,
 } from '../../../electron/core/recipe-folders/observe/status-shell.ts';
 import type { FakeEngine } from '../engines/fake-engine.ts';
+import { answerPings } from '../engines/fake-relay.ts';
 
 /**
  * Creates an `onAttach` handler that imitates the long-lived shell in which a node runs a status script. Each input is
@@ -18,7 +19,7 @@ export const fakeStatusShell =
   ): FakeEngine['onAttach'] =>
   (program) => {
     const script = program.options.environment?.[statusScriptVariable];
-    if (script === undefined) return;
+    if (script === undefined) return answerPings(program);
     const { node } = program.node;
     const printResult = (code: number | 'late', { stdout = '', stderr = '' }: Partial<ExecResult>) => {
       program.printError(`${stderr}${statusRunEndMarker}`);

@@ -13,7 +13,8 @@ import { toObserved } from '../../observers/poll-nodes.ts';
 import { getMainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { listRecipeLogs } from '../logs.ts';
 import { folderLabNetwork } from '../run-script.ts';
-import { queryStatus, type StatusFailure } from './query-status.ts';
+import { repeatUntilObserved } from '../../observers/silent-nodes.ts';
+import { queryStatus, type StatusFailure, type StatusResponse } from './query-status.ts';
 import { buildFolderDatabaseView, type NodeStatusResult } from './database-view.ts';
 import { findRelevantLogLine, CauseMatcher, type NodeSymptom } from './diagnose.ts';
 import { applyManagerDependencies } from './managers.ts';
@@ -277,11 +278,14 @@ class StatusWatch implements ProductWatch {
   #openSource(database: FileDatabase, { id, name }: WatchedNode): StatusSource {
     const { lab } = this;
     const timeoutFactor = lab.nodes.findByName(name)?.timeoutFactor ?? 1;
-    const shell = new StatusShell(lab.engine, id, database);
+    const { clock, timers } = lab.getSockets(id);
+    const shell = new StatusShell(lab.engine, id, database, timers);
     const serverFinder = new UnobservableServerFinder(this.file, database, { id, timeoutFactor }, lab);
+    const query = () => queryStatus(shell, timeoutFactor);
+    const hasTimedOut = (response: StatusResponse) => 'failure' in response && response.failure.hasTimedOut === true;
     const source: StatusSource = new StatusSource({
       now: lab.now,
-      query: async () => serverFinder.review(await queryStatus(shell, timeoutFactor)),
+      query: async () => serverFinder.review(await repeatUntilObserved(clock, query, hasTimedOut)),
       onClose: () => shell.close(),
       // The node's position in the lab as a fraction, so that the polls of the nodes are spread over time.
       getPollOffset: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),

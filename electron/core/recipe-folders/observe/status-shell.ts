@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
+import type { Timers } from '../../../../shared/ovsdb/session.ts';
 import { sigkillExitCode, type AttachedProcess, type NodeAccess } from '../../../engines/node-access.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
@@ -121,6 +122,7 @@ export class StatusShell {
     private readonly engine: Pick<NodeAccess, 'attach'>,
     private readonly nodeId: string,
     private readonly database: Pick<FileDatabase, 'status' | 'user'>,
+    private readonly timers: Timers = nodeTimers,
   ) {}
 
   /**
@@ -135,7 +137,7 @@ export class StatusShell {
     // `close` may have been called while the shell was starting.
     if (this.#isClosed) this.close();
     // The shell enforces the timeout, but may itself have been paused, so keep a timer here too.
-    const cancelTimer = nodeTimers.after(timeoutMs + (killGraceSeconds + 1) * 1000, () => this.#kill('late'));
+    const cancelTimer = this.timers.after(timeoutMs + (killGraceSeconds + 1) * 1000, () => this.#kill('late'));
     const run = await runFinished.finally(cancelTimer);
     if (run === null) throw new LabError('node/not-running', 'The node has stopped.');
     return run;

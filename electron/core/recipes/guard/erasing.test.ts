@@ -52,6 +52,7 @@ it.for<[string, DatabaseView]>([
   ['No other node is the active server', activeBackup(['backup', 'active'], 2)],
   ['node-2 is not running', detached({ ...frozen, leads: true })],
   ['node-2 does not respond', detached({ ...hanging, leads: null })],
+  ['node-2 does not respond', detached({ ...hanging, asking: true, silentSince: 1 })],
   ['Bring node-2 back first.', activeBackup(['active', 'dead'])],
 ])('refuses whatever a comparison would say: %s', async ([why, database]) => {
   expect(await erase(database, stubStaleReplicas())).toContain(why);

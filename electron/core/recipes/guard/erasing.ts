@@ -5,6 +5,7 @@ import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts'
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { listForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { isOnSilentNode } from '../../../../shared/verdict/unobserved.ts';
 import type { Operator } from '../../steps/step.ts';
 import { findReplica } from '../manual-promotion.ts';
 import type { GuardedChangeOfKind } from './changes.ts';
@@ -149,6 +150,8 @@ async function hasNoUniqueWrites(
   comparer: ReplicaComparer,
 ): Promise<boolean> {
   if (replica.answers && listReplicatingStandbys(database).includes(replica)) return true;
+  // Whatever role it had, it may have been promoted since.
+  if (isOnSilentNode(replica)) return false;
   // A product that has its own test replaces the guess from roles and terms.
   if (comparer.hasNoUniqueWrites !== undefined) return comparer.hasNoUniqueWrites(operator, database, replica, primary);
   return replica.leads !== true && primary !== undefined && !mayHaveUniqueWrites(database, replica, primary);

@@ -153,9 +153,9 @@ function findUnresponsivePrimaryLosses(
   candidates: readonly Replica[],
 ): readonly DataLoss[] {
   const { promotedBy: failoverManager, short: databaseName } = database;
-  const possiblePrimaries = reachable.filter(({ answers, kind, leads }) => {
+  const possiblePrimaries = reachable.filter(({ answers, kind, leads, silentSince }) => {
     const hasDatabase = kind !== 'none';
-    const isKnownStandby = leads === false;
+    const isKnownStandby = leads === false && silentSince === undefined;
     return !answers && hasDatabase && !isKnownStandby;
   });
   if (failoverManager === undefined || possiblePrimaries.length === 0) return [];

@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { LabError, type ErrorReason } from '../../../../shared/errors.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { ClientAttempt } from '../../../core/observers/client-probe.ts';
 import { requestOverConnection, type DaemonRequest } from './daemon-request.ts';
@@ -71,7 +70,7 @@ async function sendFromNode(
   try {
     const handshakeMs = performance.now() - startedAt;
     const timeoutSeconds = Math.round((timeoutMs + maxRoundTrips * handshakeMs) / 1000);
-    await requestOverConnection(() => socket, { ...request, timeoutMs: timeoutSeconds * 1000 });
+    await requestOverConnection(() => socket, sockets.timers, { ...request, timeoutMs: timeoutSeconds * 1000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     // "Not found" is the expected result of the test write.
@@ -126,7 +125,7 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
       const text = error instanceof Error ? error.message : String(error);
       reject(error instanceof LabError ? stripSocketPath(error) : new LabError('source/silent', text, { reason }));
     };
-    const stopTimer = nodeTimers.after(timeoutMs, () => fail('Connection timed out', 'no-response'));
+    const stopTimer = sockets.timers.after(timeoutMs, () => fail('Connection timed out', 'no-response'));
     tcpStream.on('error', fail);
     try {
       const { clusterCertificate, secureContext } = getCredentials(sockets, files);

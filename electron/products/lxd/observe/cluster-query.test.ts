@@ -29,7 +29,7 @@ it('asks a calm cluster less often, until there is an event or another answer', 
 });
 
 /** A query of the nodes a, b and c. Only those in `working` respond. */
-function threeNodes(working: string[]) {
+function threeNodes(working: string[], silent: string[] = []) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const asked: string[] = [];
@@ -38,8 +38,10 @@ function threeNodes(working: string[]) {
     timing: { intervalMs: 1000, idleIntervalMs: 1000, timeoutMs: 1000, retryDelayMs: 1000 },
     now: () => Date.now(),
     listCandidates: () => ['a', 'b', 'c'],
+    isSilent: (node) => silent.includes(node),
     query: async (node) => {
       asked.push(node);
+      if (working.includes(`${node} holds`)) await new Promise(() => {});
       if (!working.includes(node)) throw new LabError('step/timeout', `${node} does not respond`);
       return 'Online';
     },
@@ -61,4 +63,13 @@ it('goes straight to the node that responded last when the best one fails again'
   await vi.advanceTimersByTimeAsync(6000);
   expect(asked.join('')).toBe('abcacac');
   expect([query.observed.answers, query.lastFailure]).toEqual([true, null]);
+});
+
+it('leaves a query to a node that falls silent, without calling that a failure', async () => {
+  const silent: string[] = [];
+  const { query, asked } = threeNodes(['a holds', 'b'], silent);
+  silent.push('a');
+  query.pollNow();
+  await vi.advanceTimersByTimeAsync(1500);
+  expect([asked.join(''), query.value, query.lastFailure]).toEqual(['abb', 'Online', null]);
 });

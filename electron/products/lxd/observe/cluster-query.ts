@@ -27,6 +27,8 @@ export interface ClusterQueryOptions<N, T> {
   readonly now: () => Millis;
   /** Returns the nodes that can be queried, the best one first. */
   readonly listCandidates: () => readonly N[];
+  /** Whether nothing arrives from a node. A query to it then neither ends nor times out. */
+  readonly isSilent?: (node: N) => boolean;
   /** Runs the query on one node. @throws LabError if the node does not respond */
   readonly query: (node: N, timeout: number) => Promise<T>;
   readonly onChange: () => void;
@@ -47,6 +49,7 @@ export class ClusterQuery<N, T> {
   #lastResponder: N | null = null;
   #error: string | null = null;
   #lastActivityAt: Millis = 0;
+  #pending: { readonly node: N; readonly abandon: () => void } | null = null;
   readonly #poller = new Poller(() => this.#poll());
 
   constructor(private readonly options: ClusterQueryOptions<N, T>) {}
@@ -78,6 +81,9 @@ export class ClusterQuery<N, T> {
   pollNow(): void {
     this.#lastActivityAt = this.options.now();
     this.#poller.request();
+    const { isSilent = () => false, listCandidates } = this.options;
+    if (this.#pending !== null && isSilent(this.#pending.node) && !listCandidates().every(isSilent))
+      this.#pending.abandon();
   }
 
   close(): void {
@@ -96,7 +102,10 @@ export class ClusterQuery<N, T> {
     const hadFailures = this.#failedNodes.length > 0;
     let nextDelayMs = timing.intervalMs;
     try {
-      const value = await query(node, timing.timeoutMs);
+      const abandoned = new Promise<null>((resolve) => (this.#pending = { node, abandon: () => resolve(null) }));
+      const response = await Promise.race([query(node, timing.timeoutMs).then((value) => ({ value })), abandoned]);
+      if (response === null) return null;
+      const { value } = response;
       const hasChanged = JSON.stringify(value) !== JSON.stringify(this.#value);
       if (hasChanged || hadFailures) this.#lastActivityAt = now();
       if (now() - this.#lastActivityAt >= idleAfterMs) nextDelayMs = timing.idleIntervalMs;
@@ -125,7 +134,9 @@ export class ClusterQuery<N, T> {
    * gives every node a turn, even if several hang.
    */
   #chooseNode(): N | undefined {
-    const candidates = this.options.listCandidates();
+    const all = this.options.listCandidates();
+    const heard = all.filter((one) => this.options.isSilent?.(one) !== true);
+    const candidates = heard.length > 0 ? heard : all;
     if (this.#failedNodes.length === 0) return candidates[0];
     const nodesWithoutFailure = candidates.filter((one) => !this.#failedNodes.includes(one));
     return (

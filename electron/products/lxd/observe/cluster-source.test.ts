@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { nodeTimers } from '../../../lib/node-timers.ts';
 import { ClusterSource } from './cluster-source.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import { lxdSources } from './sources.ts';
@@ -16,7 +17,7 @@ let members: DaemonSource[];
 
 const member = (socket: string, leader: string | null) =>
   ({
-    sockets: { stream: () => connect(join(folder, socket)), timeoutFactor: 1 },
+    sockets: { stream: () => connect(join(folder, socket)), timeoutFactor: 1, timers: nodeTimers },
     dqliteStatus: { leader },
   }) as unknown as DaemonSource;
 

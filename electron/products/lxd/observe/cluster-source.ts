@@ -60,9 +60,11 @@ export class ClusterSource {
   constructor({ sources, now, listResponsiveDaemons, listSteadyDaemons, onChange }: ClusterSourceOptions) {
     const sendRequest = (daemon: DaemonSource, request: DaemonRequest) =>
       requestDaemon(daemon.sockets, sources.socketPath, request);
+    const isSilent = ({ sockets }: DaemonSource) => sockets.isCutOff;
     this.memberListQuery = new ClusterQuery({
       now,
       onChange,
+      isSilent,
       listCandidates: () => preferDaemonsWithLeader(listResponsiveDaemons()),
       sourceLabel: `GET /1.0/cluster/members`,
       timing: { intervalMs: 1000, idleIntervalMs: 4000, timeoutMs: 2000, retryDelayMs: 1000 },
@@ -74,6 +76,7 @@ export class ClusterSource {
     this.globalDatabaseQuery = new ClusterQuery({
       now,
       onChange,
+      isSilent,
       listCandidates: listSteadyDaemons,
       sourceLabel: `${sources.adminCommand} sql global`,
       timing: { intervalMs: 2000, idleIntervalMs: 6000, timeoutMs: 3000, retryDelayMs: 2000 },

@@ -2,6 +2,7 @@ import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
+import type { Timers } from '../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 
 /** A request to the REST API of an LXD or Incus daemon. */
@@ -25,7 +26,7 @@ export function requestDaemon(
   socketPath: string,
   daemonRequest: DaemonRequest,
 ): Promise<unknown> {
-  return requestOverConnection(() => sockets.stream(socketPath), {
+  return requestOverConnection(() => sockets.stream(socketPath), sockets.timers, {
     ...daemonRequest,
     timeoutMs: daemonRequest.timeoutMs * sockets.timeoutFactor,
   });
@@ -34,6 +35,7 @@ export function requestDaemon(
 /** Like {@link requestDaemon}, but over any connection, which is closed afterwards. */
 export async function requestOverConnection(
   createConnection: () => Duplex,
+  timers: Timers,
   daemonRequest: DaemonRequest,
 ): Promise<unknown> {
   const { path, body, timeoutMs } = daemonRequest;
@@ -49,19 +51,18 @@ export async function requestOverConnection(
         text(response).then(resolve, fail);
       },
     );
-    const timer = setTimeout(() => {
+    const stopTimer = timers.after(timeoutMs, () => {
       fail(
         new LabError('source/silent', `${path}: no response within ${timeoutMs / 1000} s.`, { reason: 'no-response' }),
       );
       httpRequest.destroy();
-    }, timeoutMs);
-    timer.unref();
+    });
     const fail = (error: unknown) => {
-      clearTimeout(timer);
+      stopTimer();
       reject(error instanceof LabError ? error : new LabError('source/silent', `${path}: ${String(error)}`));
     };
     httpRequest.on('error', fail);
-    httpRequest.on('close', () => clearTimeout(timer));
+    httpRequest.on('close', stopTimer);
     httpRequest.end(body === undefined ? undefined : JSON.stringify(body));
   });
   return parseDaemonResponse(responseBody);

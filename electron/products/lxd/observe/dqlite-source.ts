@@ -182,12 +182,12 @@ export class DqliteSource {
    */
   #startResponseTimeout(): void {
     this.#stopTimer();
-    const { timeoutFactor } = this.options.sockets;
+    const { timeoutFactor, timers } = this.options.sockets;
     if (!this.#hasReported) {
-      this.#stopTimer = nodeTimers.after(timingMs.firstResponseTimeout * timeoutFactor, () => this.#reconnectLater());
+      this.#stopTimer = timers.after(timingMs.firstResponseTimeout * timeoutFactor, () => this.#reconnectLater());
       return;
     }
-    this.#stopTimer = nodeTimers.after(timingMs.responseTimeout * timeoutFactor, () => {
+    this.#stopTimer = timers.after(timingMs.responseTimeout * timeoutFactor, () => {
       this.#stopTimer = nodeTimers.after(timingMs.lateGrace, () => this.#handleLateResponse());
     });
   }
@@ -197,7 +197,7 @@ export class DqliteSource {
    * new connection would add to its load.
    */
   #handleLateResponse(): void {
-    this.#stopTimer = nodeTimers.after(timingMs.disconnectTimeout - timingMs.responseTimeout, () =>
+    this.#stopTimer = this.options.sockets.timers.after(timingMs.disconnectTimeout - timingMs.responseTimeout, () =>
       this.#reconnectLater(),
     );
     const wasResponding = this.#status !== null;

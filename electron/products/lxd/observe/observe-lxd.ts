@@ -302,10 +302,10 @@ class LxdWatch implements ProductWatch {
   }
 
   /**
-   * Returns the members whose daemon is responsive, ordered by how suitable they are for queries: serving before not
-   * serving, then connected before cut, then the leader (which sees every heartbeat) before the others. Left out are
-   * nodes that are no Raft server, and *foreign* nodes, which follow the leader of another cluster, e.g. after a
-   * reinstallation.
+   * Returns the members whose daemon is responsive, ordered by how suitable they are for queries: heard before silent,
+   * serving before not serving, connected before cut, then the leader (which sees every heartbeat) before the others.
+   * Left out are nodes that are no Raft server, and *foreign* nodes, which follow the leader of another cluster, e.g.
+   * after a reinstallation.
    */
   #listResponsiveMembers(): readonly DaemonSource[] {
     const foreignNodes = listForeignLxdNodes(this.#listServers());
@@ -314,7 +314,8 @@ class LxdWatch implements ProductWatch {
       if (daemon === null || daemon.ownRaftServer === null || foreignNodes.includes(node.node)) return [];
       const isCut = listDetachedAddresses(node).length > 0;
       // Each penalty outweighs all that follow it.
-      const penalty = (daemon.isServing ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1);
+      const flaws = [daemon.sockets.isCutOff, !daemon.isServing, isCut, !isDqliteLeader(daemon)];
+      const penalty = flaws.reduce((sum, hasFlaw) => 2 * sum + Number(hasFlaw), 0);
       return [{ daemon, penalty }];
     });
     return daemonsWithPenalty.toSorted((a, b) => a.penalty - b.penalty).map(({ daemon }) => daemon);

@@ -172,7 +172,7 @@ export class UnreachablePeers {
   /** Reads the TCP connections of the leader's node, schedules the next poll, and reports if `peers` has changed. */
   async #poll(sockets: NodeSockets): Promise<void> {
     const stream = sockets.stream('file:/proc/net/tcp');
-    const stopTimer = nodeTimers.after(timingMs.timeout, () => stream.destroy());
+    const stopTimer = sockets.timers.after(timingMs.timeout, () => stream.destroy());
     this.#cancelPoll = () => {
       stopTimer();
       stream.destroy();

@@ -1,6 +1,5 @@
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
 
 const requestTimeoutMs = 2000;
 
@@ -10,7 +9,7 @@ const requestTimeoutMs = 2000;
  */
 export function requestLocally(sockets: NodeSockets, path: string, method: string, params: Json = []): Promise<Json> {
   const stream = sockets.open(path);
-  const session = new JsonRpcSession(path, stream, nodeTimers);
+  const session = new JsonRpcSession(path, stream, sockets.timers);
   stream.onAbsent(() => session.close());
   return session.call(method, params, requestTimeoutMs * sockets.timeoutFactor).finally(() => session.close());
 }

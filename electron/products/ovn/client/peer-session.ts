@@ -57,7 +57,7 @@ export async function requestFromPeer(request: PeerRequest): Promise<Json> {
       onClose: () => {},
       close: () => {},
     },
-    nodeTimers,
+    sockets.timers,
   );
   try {
     const response = await Promise.race([connectionFailure, session.call(method, params, timeoutMs)]);

@@ -2,7 +2,6 @@ import * as v from 'valibot';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { JsonRpcSession } from '../../../../shared/ovsdb/session.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { ObservedLab, ObserverPart } from '../../../core/observers/observed-lab.ts';
 import { tryParseJson } from '../../../lib/state/state-file.ts';
@@ -74,7 +73,7 @@ export class SchemaCheck implements ObserverPart {
   async #checkSchemas(node: string, tables: unknown): Promise<void> {
     const { lab, database } = this;
     const sockets = lab.getSockets(lab.nodes.findByName(node)?.id ?? '');
-    const session = new JsonRpcSession(database.name, sockets.open(database.socket), nodeTimers);
+    const session = new JsonRpcSession(database.name, sockets.open(database.socket), sockets.timers);
     const timeoutMs = readTimeoutMs * sockets.timeoutFactor;
     this.#isReading = true;
     const reads = Promise.all([

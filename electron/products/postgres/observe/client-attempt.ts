@@ -1,6 +1,5 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { ClientAttempt } from '../../../core/observers/client-probe.ts';
 import type { PostgresClientProfile } from './clients.ts';
@@ -141,7 +140,7 @@ async function runSession(
   let stopTimer = () => {};
   const restartTimer = () => {
     stopTimer();
-    stopTimer = nodeTimers.after(timeoutMs, () =>
+    stopTimer = sockets.timers.after(timeoutMs, () =>
       stream.destroy(new LabError('source/silent', `no response within ${timeoutSeconds} s`)),
     );
   };
@@ -154,7 +153,7 @@ async function runSession(
     usesTls,
     certificate,
   };
-  const client = new PostgresClient(stream, login, () => undefined);
+  const client = new PostgresClient(stream, login, () => undefined, sockets.timers);
   // The first query includes the five round trips of the login.
   const query = (statement: string, ...values: readonly string[]) => client.query(statement, values, timeoutMs * 5);
   try {

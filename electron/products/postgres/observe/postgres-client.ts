@@ -2,6 +2,8 @@ import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import { LabError } from '../../../../shared/errors.ts';
 import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
+import type { Timers } from '../../../../shared/ovsdb/session.ts';
+import { nodeTimers } from '../../../lib/node-timers.ts';
 import { withTimeout } from '../../../lib/with-timeout.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
@@ -64,11 +66,13 @@ export class PostgresClient {
   /**
    * @param stream the connection to the server, e.g. from `NodeSockets.stream`
    * @param onEnd called once when the session ends, with the reason
+   * @param timers measure the timeouts of queries
    */
   constructor(
     stream: Duplex,
     { user, database, password, usesTls, certificate }: PostgresLogin,
     onEnd: (reason: string) => void,
+    private readonly timers: Timers = nodeTimers,
   ) {
     this.#stream = stream;
     // Give every option explicitly, or pg would use the environment variables and the password file of this process.
@@ -114,7 +118,7 @@ export class PostgresClient {
   ): Promise<PostgresResult> {
     const createTimeoutError = () => new LabError('source/silent', `no response within ${timeoutMs / 1000} s`);
     try {
-      return await withTimeout(this.#run(statement, values), timeoutMs, createTimeoutError, { ref: false });
+      return await withTimeout(this.#run(statement, values), timeoutMs, createTimeoutError, { timers: this.timers });
     } catch (error) {
       if (error instanceof LabError) throw error;
       const code = error instanceof pg.DatabaseError ? error.code : undefined;

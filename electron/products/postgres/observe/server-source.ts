@@ -196,7 +196,7 @@ export class PostgresServerSource extends PolledSource {
     const { sockets, node } = this.options;
     try {
       const login = { user: 'postgres', database: 'postgres', password: () => this.#readSuperuserPassword() };
-      this.#client ??= new PostgresClient(sockets.stream(this.#locator.socket), login, () => undefined);
+      this.#client ??= new PostgresClient(sockets.stream(this.#locator.socket), login, () => undefined, sockets.timers);
       const statement = { name: 'report', text: reportQuery };
       const { rows } = await this.#client.query(
         statement,

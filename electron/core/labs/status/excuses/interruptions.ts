@@ -1,12 +1,11 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
+import type { Observed } from '../../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
+import { listSilentNodes } from '../../../../../shared/verdict/unobserved.ts';
 import type { FoundResources } from '../../../../engines/found-resources.ts';
-import type { NodeAccess } from '../../../../engines/node-access.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { describeSuspension, type Suspension } from '../../../../lib/suspensions.ts';
 import { findEngineInterruption } from '../../engine-interruptions.ts';
-import { OverloadCheck } from './overload-check.ts';
 import { hasNewFault, hasRecovered, wasThereBefore, type Excuse } from './excuse.ts';
 import type { StartAfterRestart } from './start-after-restart.ts';
 
@@ -29,36 +28,23 @@ interface Waking {
 
 /**
  * Excuses the consequences of an interruption by one warning that names it. In order of precedence,
- * the interruptions are: the engine is away or was restarted, the lab is starting after that, the computer has just
- * woken up, and it is overloaded.
+ * the interruptions are: the engine is away or was restarted, the lab is starting after that, and the computer has
+ * just woken up.
  */
 export class Interruptions {
-  readonly #overload: OverloadCheck;
   #lastCompleteView: LabView | null = null;
   #waking: Waking | null = null;
   #isTransient = false;
-  #isCausePending = false;
   #stopTimers: readonly (() => void)[] = [];
 
   constructor(
-    engine: Pick<NodeAccess, 'exec'>,
-    now: () => Millis,
     private readonly start: StartAfterRestart,
     private readonly onChange: () => void,
-  ) {
-    this.#overload = new OverloadCheck(engine, now, onChange);
-  }
+  ) {}
 
-  /**
-   * Whether the last view's warnings are worth waiting for: they may be excused only for the moment, or soon will be.
-   */
+  /** Whether the last view's warnings are worth waiting for, because they may be excused only for the moment. */
   get isWaiting(): boolean {
-    return this.#isTransient || this.#isCausePending;
-  }
-
-  /** True if the last view has timeouts whose cause is still being found out. It must not be sent. */
-  get isCausePending(): boolean {
-    return this.#isCausePending;
+    return this.#isTransient;
   }
 
   /** Excuses the views from now on, until the lab is as it was before the sleep. */
@@ -73,7 +59,7 @@ export class Interruptions {
    * @param isCertain whether, in addition, no problem is still being timed
    */
   findExcuse(view: LabView, listing: FoundResources, isSettled: boolean, isCertain: boolean): Excuse | null {
-    this.#isTransient = this.#isCausePending = false;
+    this.#isTransient = false;
     // A run explains what happens meanwhile, and its waits need to see everything.
     if (view.runId !== null) return null;
     const engineWarning = findEngineInterruption(listing);
@@ -88,7 +74,7 @@ export class Interruptions {
           code: 'computer/waking',
           message: `${sleepText}. Quorate is waiting for the servers to find each other again.`,
         }
-      : (startWarning ?? this.#overload.findWarning(view, listing.nodes));
+      : startWarning;
     if (notice !== null) {
       this.#isTransient = true;
       return {
@@ -96,15 +82,13 @@ export class Interruptions {
         explains: (warning) => !isWaking || !wasThereBefore(warning, waking.before),
       };
     }
-    this.#isCausePending = this.#overload.isUndecided;
-    if (isSettled && !this.#isCausePending) this.#lastCompleteView = view;
+    if (isSettled && listSilentNodes(view).length === 0) this.#lastCompleteView = view;
     if (waking === null || view.at - waking.sleep.to >= afterWakingMs.notice) return null;
     const message = `${sleepText}. Nothing was observed meanwhile, and that time counts as no outage.`;
     return { announce: (shown) => withNotice(shown, { code: 'computer/slept', message }), explains: () => false };
   }
 
   close(): void {
-    this.#overload.close();
     for (const stop of this.#stopTimers) stop();
   }
 

@@ -1,6 +1,5 @@
 import type { Duplex } from 'node:stream';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
 import {
   buildPortStatsRequest,
   decodeOpenFlow,
@@ -102,7 +101,7 @@ export class BridgeConnection implements ProbeBridge {
     const id = this.#nextTransactionId++;
     return new Promise((resolve) => {
       const replies: OpenFlowMessage[] = [];
-      const cancelTimer = nodeTimers.after(responseTimeoutMs * this.sockets.timeoutFactor, () =>
+      const cancelTimer = this.sockets.timers.after(responseTimeoutMs * this.sockets.timeoutFactor, () =>
         this.#disconnect('silent'),
       );
       const finish = (answered: boolean) => {

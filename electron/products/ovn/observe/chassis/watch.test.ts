@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { LabRequest } from '../../../../../shared/model/request.ts';
 import { FakeEngine } from '../../../../../test/fakes/engines/fake-engine.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
@@ -43,7 +44,12 @@ test.each([100, 6000])('an initial poll finds a stopped database of the switch, 
     write: () => {},
     close: () => {},
   });
-  vi.spyOn(LabSockets.prototype, 'getForNode').mockReturnValue({ open, timeoutFactor: 1 } as unknown as NodeSockets);
+  vi.spyOn(LabSockets.prototype, 'getForNode').mockReturnValue({
+    open,
+    timeoutFactor: 1,
+    timers: nodeTimers,
+    setDown: () => {},
+  } as unknown as NodeSockets);
   vi.spyOn(DaemonConnection.prototype, 'query').mockResolvedValue(['connected', 'running']);
   vi.spyOn(DaemonConnection.prototype, 'diagnose').mockResolvedValue('stopped');
   vi.spyOn(BridgeConnection.prototype, 'readReceivedCounts').mockResolvedValue(null);

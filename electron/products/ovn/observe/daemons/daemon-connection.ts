@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+
 import { listOptionValues } from '../../../../core/observers/running-programs.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { tryRead } from '../../../../lib/try-read.ts';
@@ -100,7 +100,7 @@ export class DaemonConnection {
     if (this.#isClosed) return 'silent';
     const socketName = listOptionValues(this.argv, '--unixctl').at(-1) ?? `${program}.${pid}.ctl`;
     const socket = this.sockets.open(socketName.startsWith('/') ? socketName : `${runFolder}/${socketName}`);
-    const session = new JsonRpcSession(program, socket, nodeTimers);
+    const session = new JsonRpcSession(program, socket, this.sockets.timers);
     this.#session = session;
     // This process has responded before, so a missing socket means that it is exiting. Close the session at once then,
     // because waiting for the socket would keep the old status on display.

@@ -149,9 +149,9 @@ export class DatabaseServer {
     return this.#connection.lastDataAt;
   }
 
-  /** The monitors of the current session, or null until the session's first requests have succeeded. */
+  /** The monitors of the current session. Null until its first requests have succeeded, and while it is cut off. */
   get monitors(): OvsdbMonitors | null {
-    return this.#monitors;
+    return this.options.sockets.isCutOff ? null : this.#monitors;
   }
 
   setPollInterval(intervalMs: number): void {

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { serverInactivityProbe } from './database-server.ts';
 import { OvsdbConnection, type InactivityProbe } from './ovsdb-connection.ts';
@@ -32,7 +33,7 @@ function connect(use: InactivityProbe | null = null, timeoutFactor = 1): OvsdbCo
     };
   };
   connection = new OvsdbConnection({
-    sockets: { open, timeoutFactor } as unknown as NodeSockets,
+    sockets: { open, timeoutFactor, timers: nodeTimers } as unknown as NodeSockets,
     socketPath: '/run/db.sock',
     name: 'OVN_Northbound on node-1',
     now: () => Date.now(),
@@ -117,17 +118,6 @@ test('the time starts again with each answer, also on another socket of the proc
   expect(connection.answers).toBe(true);
   await vi.advanceTimersByTimeAsync(20);
   expect(connection.answers).toBe(false);
-});
-
-test('an answer that arrived while this process was busy still counts', async () => {
-  connect(serverInactivityProbe);
-  answer();
-  await vi.advanceTimersByTimeAsync(1000);
-  // After it was busy, a process runs its timers first, and then reads its input.
-  vi.advanceTimersByTime(800);
-  answer();
-  await vi.advanceTimersByTimeAsync(500);
-  expect(changes).toEqual([true]);
 });
 
 test('a server that already hangs is silent 3 s after it was reached, however long that took', async () => {

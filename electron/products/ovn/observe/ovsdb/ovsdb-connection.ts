@@ -50,7 +50,7 @@ export class OvsdbConnection {
   #hasSessionFailed = false;
   #isFirstDataOverdue = false;
   #lastDataAt: Millis | null = null;
-  #echoSentAt: Millis | null = null;
+  #isEchoPending = false;
   #reconnectDelayMs = backoffMs.initial;
   #isClosed = false;
   #stopTimer: () => void = () => {};
@@ -117,7 +117,7 @@ export class OvsdbConnection {
       ...stream,
       onText: (listener: (text: string) => void) => stream.onText((text) => this.#onText(text, listener)),
     };
-    const session = new JsonRpcSession(name, monitoredStream, nodeTimers);
+    const session = new JsonRpcSession(name, monitoredStream, sockets.timers);
     this.#session = session;
     session.onClose(() => this.#onSessionEnd());
     this.options.onSessionOpened(session);
@@ -131,8 +131,7 @@ export class OvsdbConnection {
       this.#isFirstDataOverdue = true;
       onChange();
     };
-    // The extra timer of 0 ms lets Node first read any data that has already arrived, which cancels that timer.
-    this.#setTimer(firstDataTimeoutMs * sockets.timeoutFactor, () => this.#setTimer(0, markOverdue));
+    this.#setTimer(firstDataTimeoutMs * sockets.timeoutFactor, markOverdue, sockets.timers);
   }
 
   /** Counts any incoming data as a response, and passes the data on to the session's `listener`. */
@@ -149,53 +148,36 @@ export class OvsdbConnection {
   }
 
   #noteActivity(): void {
-    const isEchoResponse = this.#echoSentAt !== null;
+    const isEchoResponse = this.#isEchoPending;
     this.#lastDataAt = this.options.now();
-    this.#echoSentAt = null;
+    this.#isEchoPending = false;
     if (isEchoResponse) this.#scheduleProbe();
   }
 
   /**
-   * Sets the timer for the next step of the inactivity probe: sending an `echo` after the idle time, or detecting that
-   * the outstanding `echo` has timed out. If neither is due when the timer fires, it is set again.
+   * Waits until the process has been idle for long enough, then sends an `echo` and starts its timeout.
    */
   #scheduleProbe(): void {
     const { inactivityProbe, now, sockets } = this.options;
     if (inactivityProbe === null || this.#isClosed) return;
-    const timeoutMs = inactivityProbe.timeoutMs * sockets.timeoutFactor;
-    const dueAt =
-      this.#echoSentAt === null ? (this.#lastDataAt ?? now()) + inactivityProbe.idleMs : this.#echoSentAt + timeoutMs;
-    const hasEchoTimedOut = () => this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs;
-    this.#setTimer(Math.max(1, dueAt - now()), () => {
-      // The extra timer of 0 ms lets Node first read a response that arrived while Quorate itself was busy.
-      if (hasEchoTimedOut()) this.#setTimer(0, () => this.#onProbeTimeout());
-      else {
-        const isEchoDue = this.#echoSentAt === null && now() - (this.#lastDataAt ?? now()) >= inactivityProbe.idleMs;
-        if (isEchoDue) {
-          this.#echoSentAt = now();
-          // Any data counts as a response, so the result of this call does not matter, and its own timeout is long.
-          this.#session?.call('echo', [], 600_000).catch(() => undefined);
-        }
-        this.#scheduleProbe();
-      }
-    });
+    const idleLeftMs = (this.#lastDataAt ?? now()) + inactivityProbe.idleMs - now();
+    if (idleLeftMs > 0) return this.#setTimer(idleLeftMs, () => this.#scheduleProbe());
+    this.#isEchoPending = true;
+    // Any data counts as a response, so the result of this call does not matter, and its own timeout is long.
+    this.#session?.call('echo', [], 600_000).catch(() => undefined);
+    this.#setTimer(inactivityProbe.timeoutMs * sockets.timeoutFactor, () => this.#onProbeTimeout(), sockets.timers);
   }
 
-  /** Marks the process as unresponsive, unless its response has been read at the last moment. */
   #onProbeTimeout(): void {
-    if (this.#echoSentAt === null) {
-      this.#scheduleProbe();
-      return;
-    }
     // The request stays open: if the process resumes, it responds and counts as alive again.
     this.#answers = false;
     this.options.onChange();
   }
 
   /** Replaces the connection's only timer. */
-  #setTimer(ms: number, run: () => void): void {
+  #setTimer(ms: number, run: () => void, timers = nodeTimers): void {
     this.#stopTimer();
-    this.#stopTimer = nodeTimers.after(ms, run);
+    this.#stopTimer = timers.after(ms, run);
   }
 
   #onSessionEnd(): void {
@@ -203,7 +185,7 @@ export class OvsdbConnection {
     if (this.#isClosed) return;
     this.#hasSessionFailed = true;
     this.#answers = false;
-    this.#echoSentAt = null;
+    this.#isEchoPending = false;
     this.#setTimer(this.#reconnectDelayMs, () => this.#open());
     this.#reconnectDelayMs = Math.min(this.#reconnectDelayMs * 2, backoffMs.max);
     this.options.onChange();

@@ -119,7 +119,8 @@ export class DatabaseSource {
 
   /** The last `cluster/status`. Null if there is none, or if the server responds but the status is stale. */
   get status(): ClusterStatus | null {
-    const isStale = this.answers && this.options.now() - (this.#statusAt ?? 0) > maxStatusAgeMs;
+    const isHeard = this.answers && this.options.sockets.clock?.silentSince == null;
+    const isStale = isHeard && this.options.now() - (this.#statusAt ?? 0) > maxStatusAgeMs;
     return isStale ? null : this.#status;
   }
 

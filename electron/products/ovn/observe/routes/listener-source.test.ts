@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { formatEndpoint } from './endpoints.ts';
@@ -15,6 +16,7 @@ function createNode() {
     requests,
     sockets: {
       timeoutFactor: 1,
+      timers: nodeTimers,
       stream: () => {
         const port = node.port.toString(16).toUpperCase();
         const lines = [
