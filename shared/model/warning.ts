@@ -1,4 +1,10 @@
-import type { WarningCode } from './warning-codes.ts';
+import {
+  folderWarnings,
+  genericWarnings,
+  type WarningCode,
+  type WarningCodes,
+  type WarningTrait,
+} from './warning-codes.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
 /** What a node recovers from: the end of faults of its `links`, its `start`, or its `return` from a pause or a cut. */
@@ -8,6 +14,8 @@ export type RecoveryCause = 'links' | 'start' | 'return';
 export interface Warning extends Advice {
   /** Names the cause, for scripts, e.g. `database/no-quorum`. */
   readonly code: WarningCode;
+  /** The traits of a product's own code, for the rules that know no recipe. They are not published. */
+  readonly traits?: readonly WarningTrait[];
   /** What was observed. */
   readonly message: string;
   /** The node that the warning is about. */
@@ -57,6 +65,18 @@ export interface Warning extends Advice {
    * view, it is set on every consequence, and names a root cause: a warning of that view that follows from no other.
    */
   readonly followsFrom?: WarningReference;
+}
+
+const genericCodes: WarningCodes = { ...genericWarnings, ...folderWarnings };
+
+/** Whether a warning's code has any of these traits. */
+export const hasTrait = ({ code, traits }: Pick<Warning, 'code' | 'traits'>, ...wanted: readonly WarningTrait[]) =>
+  (traits ?? genericCodes[code]?.traits ?? []).some((trait) => wanted.includes(trait));
+
+/** Attaches the traits to a warning whose code is one of a product's own. */
+export function withTraits(warning: Warning, productCodes: WarningCodes = {}): Warning {
+  const traits = productCodes[warning.code]?.traits;
+  return traits === undefined || warning.code in genericCodes ? warning : { ...warning, traits };
 }
 
 /** Lists all that a warning is about: its nodes, and the ids, addresses and names in its `subjects`. */

@@ -1,5 +1,6 @@
-import type { Warning } from '../model/warning.ts';
+import { hasTrait, type Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
+import { isLinkSymptom } from './link-warnings.ts';
 
 const hasCode =
   (...codes: readonly WarningCode[]) =>
@@ -60,3 +61,7 @@ export const isAboutDuplicateResource = hasCode('address/twice', 'resource/two-p
 
 /** Whether a warning is about the resources or the decisions of a failover manager. */
 export const isAboutManager = isInArea('cluster', 'failover', 'resource');
+
+/** Whether a warning can follow from a mere lack of responses, and so proves no fault of what is unobserved. */
+export const canFollowFromSilence = (warning: Warning): boolean =>
+  hasTrait(warning, 'silence', 'effect') || isLinkSymptom(warning);

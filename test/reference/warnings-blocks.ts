@@ -1,13 +1,18 @@
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
-import { genericWarnings } from '../../shared/model/warning-codes.ts';
+import { genericWarnings, type WarningCodes } from '../../shared/model/warning-codes.ts';
 import { code, prose, table } from './markdown.ts';
+
+const listMeanings = (warnings: WarningCodes) =>
+  Object.entries(warnings).map(([name, { meaning }]) => [name, meaning] as const);
 
 /** The warning codes: those of every lab, and a table for each group of recipes that have the same ones. */
 export function warningBlocks(recipes: readonly RecipeInfo[]): string[] {
   const all = recipes.flatMap(({ kind, warnings = {} }) =>
-    Object.entries(warnings).map((warning) => ({ kind, warning })),
+    listMeanings(warnings).map((warning) => ({ kind, warning })),
   );
-  const groups = new Map<string, Record<string, string>>([['All recipes', genericWarnings]]);
+  const groups = new Map<string, Record<string, string>>([
+    ['All recipes', Object.fromEntries(listMeanings(genericWarnings))],
+  ]);
   for (const { warning } of all) {
     const same = all.filter((one) => one.warning.join() === warning.join());
     const heading = same.map(({ kind }) => kind).join(', ');

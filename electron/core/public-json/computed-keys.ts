@@ -30,6 +30,8 @@ export const computedKeys = {
   Recipe: {
     asideConsole: ({ auxiliaryConsole }: RecipeCard) => auxiliaryConsole,
     flows: ({ actions }: RecipeCard) => actions,
+    warnings: ({ warnings }: RecipeCard) =>
+      warnings && Object.fromEntries(Object.entries(warnings).map(([code, { meaning }]) => [code, meaning])),
   },
   Remedy: {
     do: (remedy: Remedy) => (remedy.do === 'action' ? 'flow' : toReleasedVerb(remedy.do)),

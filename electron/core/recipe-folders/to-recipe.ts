@@ -9,7 +9,7 @@ import { toDatabaseInfo } from './database-info.ts';
 import type { FileTimer, RecipeFile } from './format/recipe-file.ts';
 import { listRecipeLogs } from './logs.ts';
 import { createStatusObserver } from './observe/observe-status.ts';
-import { folderWarnings } from './observe/warnings.ts';
+import { folderWarnings } from '../../../shared/model/warning-codes.ts';
 import { buildFolderActions } from './plans/actions.ts';
 import { FolderReplicaComparer } from './plans/replica-comparer.ts';
 import { planFolderAddMember, planFolderDeploy } from './plans/deploy.ts';

@@ -1,8 +1,12 @@
-import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
+import { declareWarnings, type WarningCodes } from '../../../shared/model/warning-codes.ts';
 
 /** The warnings of openATTIC. */
 export const openatticWarnings: WarningCodes = {
-  'host/no-database': 'A host cannot reach the shared database.',
-  'host/silent': 'The agent of a host does not respond.',
-  'mirror/alone': 'A mirror is not connected to its other host, so writes are not copied.',
+  ...declareWarnings(['cause', 'silence'], {
+    'host/silent': 'The agent of a host does not respond.',
+  }),
+  ...declareWarnings(['cause'], {
+    'host/no-database': 'A host cannot reach the shared database.',
+    'mirror/alone': 'A mirror is not connected to its other host, so writes are not copied.',
+  }),
 };

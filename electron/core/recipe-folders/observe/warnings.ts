@@ -1,6 +1,5 @@
 import { hasElections } from '../../../../shared/model/replication.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -11,22 +10,6 @@ import { warningDelaysMs, listServerWarnings, type DatabaseWarningFacts } from '
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import { listReportedWarnings } from './reported-warnings.ts';
 import { listIgnoredFields } from './status-line.ts';
-
-/** The warning codes that only labs of recipe folders have, each with its description for the manual. */
-export const folderWarnings: WarningCodes = {
-  'node/unfinished': 'A node has not run all steps of its recipe. Finishing the lab completes it.',
-  'replica/learner': 'A member copies the data, but has no vote.',
-  'replica/lost': 'A node that was a member has lost its data or its set-up.',
-  'replica/outside': 'A server runs, but is not part of the group, or follows no leader.',
-  'status/failed': "The recipe's status script fails, hangs, or prints an invalid line. The server's role is unknown.",
-  'status/ignored': 'The status line has a field that its kind of database has no use for.',
-  'status/outage': 'The status script reports that clients cannot write.',
-  'status/refused': "A server responds to the status script with an error from the recipe's `causes`.",
-  'status/stopped': 'A service runs, but the status script reports that its server does not.',
-  'status/unobservable':
-    'A server runs, but the status script cannot query it, e.g. because of TLS, a login or another port. Clients may well work.',
-  'status/warning': 'The status script reports another problem.',
-};
 
 /** Builds a warning for each node that has not run all the setup steps of its recipe. */
 export const listUnfinishedNodeWarnings = (lab: string, unfinishedNodes: ReadonlySet<string>): readonly Warning[] =>

@@ -1,7 +1,7 @@
-import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
+import { declareWarnings, type WarningCodes } from '../../../../shared/model/warning-codes.ts';
 
 /** The warnings about what lies between Incus and OVN. */
-export const cloudWarnings: WarningCodes = {
+export const cloudWarnings: WarningCodes = declareWarnings(['cause'], {
   'instance/mtu': 'An instance uses a larger MTU than its port in the network has.',
   'network/missing': 'Incus has a network or a running instance whose objects are not in the Northbound.',
   'network/mtu': "A network's MTU leaves no room for the headers of Geneve.",
@@ -16,4 +16,4 @@ export const cloudWarnings: WarningCodes = {
   'traffic/no-address': 'A running instance has a port in an OVN network, but no address.',
   'uplink/mtu': "A node's interface to the uplink has a smaller MTU than the instances.",
   'uplink/unplugged': "A node's interface to the uplink is down or in no bridge, or OVN does not know that bridge.",
-};
+});

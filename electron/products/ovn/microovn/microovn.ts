@@ -23,7 +23,7 @@ import { buildSwitchTemplateCommand, getDatabaseFile, microovnCommonFolder } fro
 import { planMicroovnDeploy } from './deploy.ts';
 import { planMicroovnAddMember, planMicroovnRemoveMember } from './resize.ts';
 import { ovsdbRaft } from '../traits.ts';
-import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
+import { microovnWarnings } from '../warning-codes.ts';
 import { createNorthboundClient } from '../client/test-client.ts';
 import { listElectionTimers } from '../timers.ts';
 import { ovnDrillWorkloads } from '../client/workloads.ts';
@@ -77,11 +77,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
   databases: [clusterDatabase, northboundDatabase, southboundDatabase],
-  warnings: {
-    ...raftWarnings,
-    ...chassisWarnings,
-    'daemon/stopped': 'The MicroOVN daemon of a running node was stopped, or its snap is disabled.',
-  },
+  warnings: microovnWarnings,
   parameters: [
     {
       key: 'form',

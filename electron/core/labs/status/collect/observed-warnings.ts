@@ -1,5 +1,5 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { withTraits, type Warning } from '../../../../../shared/model/warning.ts';
 import { hasFaultDuringDeploy } from '../../../../../shared/verdict/half-formed.ts';
 import { listNonMemberWarnings } from '../../member-nodes.ts';
 import type { PassContext } from '../pass.ts';
@@ -13,7 +13,9 @@ export function listObservedWarnings(view: LabView, context: Context): readonly 
   const { resources, observations } = context;
   if (observations === null) return [];
   const nonMemberWarnings = listNonMemberWarnings(view.name, resources.listing.nodes, observations, view.at);
-  return [...nonMemberWarnings, ...observations.warnings].filter((warning) => !isIntended(warning, view, context));
+  return [...nonMemberWarnings, ...observations.warnings]
+    .map((warning) => withTraits(warning, resources.recipe?.info.warnings))
+    .filter((warning) => !isIntended(warning, view, context));
 }
 
 /**

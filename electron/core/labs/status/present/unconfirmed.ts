@@ -2,7 +2,7 @@ import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import { listLabLinks } from '../../../../../shared/links/reach.ts';
 import { listInconsistencies } from '../../../../../shared/model/inconsistencies/list-inconsistencies.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { isSameProblem, type Warning } from '../../../../../shared/model/warning.ts';
+import { isSameProblem, withTraits, type Warning } from '../../../../../shared/model/warning.ts';
 import { isInformationalWarning } from '../../../../../shared/verdict/health.ts';
 import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
 import { traceRootCauses } from '../../../../../shared/verdict/root-causes.ts';
@@ -16,7 +16,7 @@ import type { PassContext } from '../pass.ts';
  * since they may pass by themselves.
  */
 export function withUnconfirmedWarnings(view: LabView, context: PassContext): LabView {
-  const { observations, hasPersisted } = context;
+  const { resources, observations, hasPersisted } = context;
   if (!isLeftToItself(view) || view.recovering !== undefined) return view;
   const hasLinkFaults = listLabLinks(view).length > 0;
   const isNews = (warning: Warning) =>
@@ -25,7 +25,7 @@ export function withUnconfirmedWarnings(view: LabView, context: PassContext): La
     !(hasLinkFaults && (isLinkSymptom(warning) || isEffectWarning(warning))) &&
     !view.warnings.some((known) => isSameProblem(known, warning));
   const suspects = [
-    ...(observations?.unconfirmed ?? []),
+    ...(observations?.unconfirmed ?? []).map((warning) => withTraits(warning, resources.recipe?.info.warnings)),
     ...listInconsistencies(view).filter(({ message }) => hasPersisted(message, suspicionMs)),
   ].filter(isNews);
   if (suspects.length === 0) return view;
