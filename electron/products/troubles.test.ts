@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { getRecipeWarningCodes } from '../../shared/model/warning-codes.ts';
+import { genericWarnings } from '../../shared/model/warning-codes.ts';
 import { quorateRecipes } from '../../test/fakes/quorate-recipes.ts';
 import { troublesIn } from '../../test/reference/troubles-blocks.ts';
 import { outlineScript } from '../core/recipe-folders/format/bash-outline.ts';
@@ -12,7 +12,7 @@ test.each(quorateRecipes.values().map((recipe) => [recipe.info.kind, recipe] as 
     expect(new Set(troubles.map(({ name }) => name)).size).toBe(troubles.length);
     expect(troubles.length).toBeGreaterThanOrEqual(10);
     const codes = troubles.flatMap(({ says }) => says?.code ?? []);
-    expect(codes.filter((code) => !(code in getRecipeWarningCodes(info)))).toEqual([]);
+    expect(codes.filter((code) => !(code in { ...genericWarnings, ...info.warnings }))).toEqual([]);
     const keys = troubles.flatMap(({ settings }) => Object.keys({ ...recipe.troubles?.settings, ...settings }));
     expect(keys.filter((key) => info.parameters.every((one) => one.key !== key))).toEqual([]);
     const scripts = troubles

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { genericWarnings, getRecipeWarningCodes } from '../../shared/model/warning-codes.ts';
+import { folderWarnings, genericWarnings } from '../../shared/model/warning-codes.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import { recipes } from './index.ts';
 
@@ -21,13 +21,31 @@ it('every warning of a product has a meaning, and every meaning of a product has
 });
 
 it('the code that all products share only gives generic warnings', () => {
-  const used = ['core/labs', 'core/observers'].flatMap(codesIn);
+  const used = [
+    'core/labs',
+    'core/observers',
+    'core/evidence',
+    'core/forming',
+    '../shared/verdict',
+    '../shared/model',
+  ].flatMap(codesIn);
   expect(used).toContain('host/away');
   expect(used.filter((code) => !(code in genericWarnings))).toEqual([]);
 });
 
+it('the observer of recipe folders only gives declared warnings', () => {
+  const used = codesIn('core/recipe-folders/observe');
+  expect(used).toContain('status/failed');
+  expect(used.filter((code) => !(code in { ...genericWarnings, ...folderWarnings }))).toEqual([]);
+});
+
+it('a recipe gives no generic code other traits', () => {
+  const listed = [...recipes.values()].flatMap(({ info }) => Object.keys(info.warnings ?? {}));
+  expect(listed.filter((code) => code in genericWarnings)).toEqual([]);
+});
+
 it('keeps the released codes that scripts and walkthroughs can contain', () => {
-  const all = [...recipes.values()].flatMap(({ info }) => Object.keys(getRecipeWarningCodes(info)));
+  const all = [...recipes.values()].flatMap(({ info }) => Object.keys({ ...genericWarnings, ...info.warnings }));
   expect(all).toEqual(expect.arrayContaining(released));
 });
 

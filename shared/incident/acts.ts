@@ -2,8 +2,7 @@ import type { LabEvent } from '../model/event.ts';
 import { actVerbs, type HistoryAct, type HistoryEntry } from '../model/history.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
-import type { Warning } from '../model/warning.ts';
-import { isUnusableReplica } from '../verdict/warning-kinds.ts';
+import { hasTrait, type Warning } from '../model/warning.ts';
 import { compareByTime } from './faults.ts';
 import type { IncidentFault } from './incident-fault.ts';
 import { changeSettleMs, getEventTime } from './onset.ts';
@@ -118,7 +117,7 @@ function findNodeAct(lab: Pick<LabView, 'nodes'>, fault: IncidentFault, acts: re
 }
 
 const suggestsLostData = (warning: Warning) =>
-  isUnusableReplica(warning) || ['replica/crashing', 'node/not-a-member', 'member/other-id'].includes(warning.code);
+  hasTrait(warning, 'unusable') || ['replica/crashing', 'node/not-a-member', 'member/other-id'].includes(warning.code);
 
 /** Finds the disk fault or the wipe behind a fault that only warnings show. */
 function findDiskAct(

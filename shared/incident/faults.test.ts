@@ -12,6 +12,7 @@ it.for([
   const database = cluster(['up', 'up', 'up']);
   const warning: Warning = {
     code: 'resource/two-promoted',
+    traits: ['cause', 'duplicate'],
     message: 'It is promoted twice.',
     subjects: ['node-1', other],
     database: database.id,

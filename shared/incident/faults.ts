@@ -2,7 +2,7 @@ import type { LabEvent } from '../model/event.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
 import { isCutFrom } from '../model/replica.ts';
-import { listSubjects, type Warning } from '../model/warning.ts';
+import { hasTrait, listSubjects, type Warning } from '../model/warning.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { plural } from '../text/sentences.ts';
 import { isLinkSymptom } from '../verdict/link-warnings.ts';
@@ -10,15 +10,7 @@ import { getTally } from '../verdict/quorum.ts';
 import { getEventTime } from './onset.ts';
 import { isAboutInterruption } from '../verdict/interruption.ts';
 import { findNodeWork, isWorkNotice } from '../model/node-work.ts';
-import { isChangedByOtherProcess } from '../verdict/other-process.ts';
 import { traceRootCauses } from '../verdict/root-causes.ts';
-import {
-  explainsAbsence,
-  isAboutDuplicateResource,
-  isClientWarning,
-  isLayoutWarning,
-  isOutageWarning,
-} from '../verdict/warning-kinds.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 import { buildWarningFaults } from './warning-faults.ts';
 import { describeNodeFault, buildNodeFaults, withFencer, mayBeFencing } from './node-faults.ts';
@@ -36,8 +28,7 @@ export interface FaultAnalysis {
 }
 
 /** Whether any fault can cause this warning, e.g. a lost quorum. */
-export const isEffectWarning = (warning: Warning): boolean =>
-  isOutageWarning(warning) || isClientWarning(warning) || isLayoutWarning(warning);
+export const isEffectWarning = (warning: Warning): boolean => hasTrait(warning, 'effect');
 
 /** Orders things by their time, and those without one last. Two of those give NaN, which `|| 0` turns into a tie. */
 export const compareByTime = (a: { readonly at: Millis | null }, b: { readonly at: Millis | null }): number =>
@@ -53,7 +44,7 @@ export const compareByTime = (a: { readonly at: Millis | null }, b: { readonly a
 export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
   const notice = view.warnings.find(isAboutInterruption) ?? null;
   const excusedNodes = new Set([...(notice?.stoppedNodes ?? []), ...(findNodeWork(view)?.nodes ?? [])]);
-  const isOwnWork = (warning: Warning) => isWorkNotice(warning) || isChangedByOtherProcess({ warnings: [warning] });
+  const isOwnWork = (warning: Warning) => isWorkNotice(warning) || hasTrait(warning, 'other-process');
   // The card with the steps tells a mistake in forming the cluster.
   const isAboutJoin = ({ code, followsFrom }: Warning) => (followsFrom?.code ?? code).startsWith('join/');
   const lab = {
@@ -85,11 +76,11 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
     consequences.has(warning) ||
     warning.recoversFrom !== undefined ||
     isFailoverPastCut(warning, lab) ||
-    (explainsAbsence(warning) && downNodes.includes(warning.node ?? ''));
+    (hasTrait(warning, 'absence') && downNodes.includes(warning.node ?? ''));
   const hasRealFault =
     nodeAndLinkFaults.length > 0 ||
-    unassignedWarnings.some((one) => one.informational !== true && !isLayoutWarning(one));
-  const isNote = (warning: Warning) => warning.informational === true || (hasRealFault && isLayoutWarning(warning));
+    unassignedWarnings.some((one) => one.informational !== true && !hasTrait(one, 'layout'));
+  const isNote = (warning: Warning) => warning.informational === true || (hasRealFault && hasTrait(warning, 'layout'));
   const otherWarnings = unassignedWarnings.filter((warning) => !isNote(warning));
   const rootWarnings = otherWarnings.filter((warning) => !isExplained(warning));
   // Whatever else is wrong with a node that is down belongs to its fault, e.g. that its data is out of date.
@@ -121,7 +112,7 @@ function isFailoverPastCut(warning: Warning, { databases }: FaultInput): boolean
   const database = databases.find((one) => one.id === warning.database);
   if (database === undefined) return false;
   const isManagedSplit = warning.code === 'database/split' && database.promotedBy !== undefined;
-  if (!isManagedSplit && !isAboutDuplicateResource(warning)) return false;
+  if (!isManagedSplit && !hasTrait(warning, 'duplicate')) return false;
   const holders = isManagedSplit ? getTally(database).leaders : listSubjects(warning);
   return database.replicas.some(
     (replica) =>
@@ -131,7 +122,8 @@ function isFailoverPastCut(warning: Warning, { databases }: FaultInput): boolean
 
 /** Whether a fault is a fencing, or has only symptoms and effects, so it may be left over from another fault. */
 export const isAftermath = ({ kind, warnings, fencer }: IncidentFault): boolean =>
-  fencer !== undefined || (kind === 'warning' && warnings.every((one) => isLinkSymptom(one) || isEffectWarning(one)));
+  fencer !== undefined ||
+  (kind === 'warning' && warnings.every((one) => isLinkSymptom(one) || hasTrait(one, 'effect')));
 
 /** Summarises faults that have ended in one line, which claims nothing about the present. */
 export function formatPastFaultsTitle([first, ...others]: readonly IncidentFault[]): string {

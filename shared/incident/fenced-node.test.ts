@@ -22,7 +22,13 @@ it('says who has fenced a node', () => {
 
 it('shows a failed fencing with the fault of its target, and does not offer to resume that node', () => {
   const kill = { do: 'kill', nodes: ['node-3'] } as const;
-  const failure: Warning = { code: 'fencing/failed', message: 'It has failed.', node: 'node-3', remedies: [kill] };
+  const failure: Warning = {
+    code: 'fencing/failed',
+    traits: ['cause', 'absence', 'node-fault'],
+    message: 'It has failed.',
+    node: 'node-3',
+    remedies: [kill],
+  };
   const lab = buildLab('paused', { awaitedNodes: ['node-3'] }, [failure]);
   expect(analyseFaults(lab, []).faults).toMatchObject([{ kind: 'node', warnings: [failure] }]);
   expect(listRepairs(lab, [])).toEqual([kill]);

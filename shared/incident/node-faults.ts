@@ -2,17 +2,13 @@ import type { LabEvent } from '../model/event.ts';
 import { findFencer, findFencing } from '../model/fencing.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
-import type { Warning } from '../model/warning.ts';
-import type { WarningCode } from '../model/warning-codes.ts';
+import { hasTrait, type Warning } from '../model/warning.ts';
 import { listZones } from '../model/zones.ts';
 import { plural } from '../text/sentences.ts';
 import { formatNodesOrZones, listWholeZones } from './node-names.ts';
 import { findOnsetEvent, getEventTime } from './onset.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 import { groupBy } from './group-by.ts';
-
-/** The codes of the warnings that explain the fault of a node: why it is down, or why no failover follows. */
-const nodeFaultCodes: readonly WarningCode[] = ['node/out-of-memory', 'fencing/failed', 'fencing/pending'];
 
 /** If more nodes than this are down, those in the same state are grouped into one fault. */
 const maxUngroupedNodes = 3;
@@ -81,7 +77,7 @@ export function buildNodeFaults(
         stateText: `${subject} ${description.stateText}`,
         eventText: `${subject} ${description.eventText}`,
         at: times.length === 0 ? null : Math.min(...times),
-        warnings: warnings.filter(({ code, node }) => nodeFaultCodes.includes(code) && names.includes(node ?? '')),
+        warnings: warnings.filter((one) => hasTrait(one, 'node-fault') && names.includes(one.node ?? '')),
       },
     ];
   });

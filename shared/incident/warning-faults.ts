@@ -1,13 +1,12 @@
 import type { DatabaseView } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { Millis } from '../model/observed.ts';
-import type { Warning } from '../model/warning.ts';
+import { hasTrait, type Warning } from '../model/warning.ts';
 import { formatList } from '../text/sentences.ts';
 import { getRolePhrases } from '../verdict/role-phrases.ts';
 import { getTally } from '../verdict/quorum.ts';
 import { findOnsetEvent, findOnsetTime, getEventTime } from './onset.ts';
 import { formatWarningTitle, getFirstSentence, summariseWarning } from './warning-text.ts';
-import { isServerDownWarning } from '../verdict/warning-kinds.ts';
 import type { IncidentFault, FaultInput } from './incident-fault.ts';
 import { groupBy } from './group-by.ts';
 
@@ -29,7 +28,7 @@ export function buildWarningFaults(
       nodes: node === undefined ? [] : [node],
       stateText: summary ?? formatWarningTitle(first),
       eventText: summary ?? getFirstSentence(first),
-      at: causes.some(isServerDownWarning) ? findServerLossTime(first, events) : null,
+      at: causes.some((one) => hasTrait(one, 'server-down')) ? findServerLossTime(first, events) : null,
       warnings: causes,
       ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
     };

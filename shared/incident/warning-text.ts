@@ -1,10 +1,12 @@
 import type { DatabaseView } from '../model/database.ts';
 import { hasElections } from '../model/replication.ts';
 import type { Warning } from '../model/warning.ts';
-import type { WarningCode } from '../model/warning-codes.ts';
+import type { GenericWarningCode } from '../model/warning-codes.ts';
+
+type Phrases = Readonly<Partial<Record<GenericWarningCode, string>>>;
 
 /** Short descriptions of the warnings about a node, to follow its name. */
-const nodePhrases: Readonly<Record<WarningCode, string>> = {
+const nodePhrases: Phrases = {
   'client/refused': 'refuses clients',
   'client/unreachable': 'cannot be reached by clients',
   'node/not-a-member': 'is not a member',
@@ -23,7 +25,7 @@ const nodePhrases: Readonly<Record<WarningCode, string>> = {
 };
 
 /** Short descriptions of the warnings about a database, to follow its name. */
-const databasePhrases: Readonly<Record<WarningCode, string>> = {
+const databasePhrases: Phrases = {
   'database/commits-wait': 'holds up commits',
   'database/disagreement': 'has no agreed leader',
   'database/even-voters': 'has an even number of voters',
@@ -33,7 +35,7 @@ const databasePhrases: Readonly<Record<WarningCode, string>> = {
 };
 
 /** Short descriptions of the warnings about the whole lab. */
-const labSummaries: Readonly<Record<WarningCode, string>> = {
+const labSummaries: Phrases = {
   'change/running': 'The lab is being changed',
   'drill/interrupted': 'A drill was interrupted',
   'experiment/interrupted': 'An experiment was interrupted',
@@ -47,9 +49,11 @@ const labSummaries: Readonly<Record<WarningCode, string>> = {
  * because it names a program of the product.
  */
 export function summariseWarning(
-  { node, code, database: databaseId }: Warning,
+  { node, code: anyCode, database: databaseId }: Warning,
   databases: readonly DatabaseView[],
 ): string | null {
+  // A product's own code is in none of the tables.
+  const code = anyCode as GenericWarningCode;
   const database = databases.find(({ id }) => id === databaseId);
   const subject = node ?? database?.short ?? 'The lab';
   if (code === 'replica/blocked' && node !== undefined && database !== undefined && !hasElections(database))

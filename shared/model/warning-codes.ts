@@ -100,7 +100,7 @@ export const genericWarnings = {
     'link/cut': 'Links between nodes are cut, for all ports or for one.',
     'link/slow': 'Links between nodes delay or lose packets, or have a limited rate.',
   }),
-  ...declareWarnings(['cause', 'never-hidden', 'root', 'disk'], {
+  ...declareWarnings(['cause', 'never-hidden', 'root', 'diagnosis', 'disk'], {
     'disk/fault': 'The disk of a node was made slow, full or failing. Healing the lab ends that.',
   }),
   ...declareWarnings(['cause', 'never-hidden', 'absence', 'node-fault'], {
@@ -200,9 +200,3 @@ export const folderWarnings = {
 
 /** The codes that belong to no product. */
 export type GenericWarningCode = keyof typeof genericWarnings | keyof typeof folderWarnings;
-
-/** Returns all warnings that labs of a recipe can have. */
-export const getRecipeWarningCodes = ({ warnings }: { readonly warnings?: WarningCodes }): WarningCodes => ({
-  ...genericWarnings,
-  ...warnings,
-});

@@ -1,19 +1,11 @@
 import type { DatabaseView } from '../model/database.ts';
 import type { Replica } from '../model/replica.ts';
 import { hasElections } from '../model/replication.ts';
-import { refersTo, type Warning } from '../model/warning.ts';
+import { hasTrait, refersTo, type Warning } from '../model/warning.ts';
 import { isLinkSymptom } from './link-warnings.ts';
 import { getQuorum } from './quorum.ts';
 import type { VerdictInput } from './verdict-types.ts';
-import {
-  isAboutManager,
-  isAboutServers,
-  isClientWarning,
-  isDiskWarning,
-  isOutageWarning,
-  isServerDownWarning,
-  isUnusableReplica,
-} from './warning-kinds.ts';
+import { isAboutManager, isAboutServers } from './warning-kinds.ts';
 
 /** What the rules know about a lab. */
 export interface CauseContext extends Pick<VerdictInput, 'nodes' | 'databases'> {
@@ -48,7 +40,7 @@ const isServerFault = (cause: Warning, node: string, warning: Warning, { absence
 
 /** A node that is down explains what is reported about it, except for faults that would outlast its return. */
 const absentNode: CauseRule = (warning, { absences }) => {
-  if (isDiskWarning(warning) || isUnusableReplica(warning) || warning.code === 'replica/crashing') return null;
+  if (hasTrait(warning, 'diagnosis')) return null;
   const nodes = [warning.node ?? '', ...(warning.peers ?? [])];
   return (cause) => nodes.some((node) => absences.get(node) === cause);
 };
@@ -80,7 +72,7 @@ function usesOtherInterface({ node, address }: Replica, { lostAddresses = [] }: 
  */
 const downInterface: CauseRule = (warning, lab) => {
   const { code, node, peers = [] } = warning;
-  const isOutage = isOutageWarning(warning);
+  const isOutage = hasTrait(warning, 'outage');
   const needsLinks = isLinkSymptom(warning) || code === 'client/unreachable' || code === 'status/failed';
   if (!isOutage && !needsLinks) return null;
   return (cause) => {
@@ -165,12 +157,12 @@ const disabledByManager: CauseRule = (warning, { databases }) => {
 
 /** A server fails if its node lacks disk or memory, or if the daemon that runs it is stopped. */
 const nodeResources: CauseRule = (warning) => {
-  if (warning.node === undefined || !(isServerDownWarning(warning) || isDiskWarning(warning))) return null;
+  if (warning.node === undefined || !hasTrait(warning, 'server-down', 'disk')) return null;
   return (cause) => {
     if (cause.node !== warning.node || !sharesDatabase(cause, warning)) return false;
-    if (isDiskWarning(warning)) return cause.code === 'disk/fault';
-    const isExhausted = isDiskWarning(cause) || cause.code === 'node/out-of-memory';
-    return isExhausted || isUnusableReplica(cause) || cause.code.startsWith('daemon/');
+    if (hasTrait(warning, 'disk')) return cause.code === 'disk/fault';
+    const isExhausted = hasTrait(cause, 'disk') || cause.code === 'node/out-of-memory';
+    return isExhausted || hasTrait(cause, 'unusable') || cause.code.startsWith('daemon/');
   };
 };
 
@@ -186,7 +178,7 @@ const entryNode: CauseRule = (warning, { nodes, absences }) => {
 const lostServers =
   (isNeeded: (replica: Replica, warning: Warning) => boolean): CauseRule =>
   (warning, lab) => {
-    const isAboutWholeDatabase = isOutageWarning(warning) || warning.code === 'database/disagreement';
+    const isAboutWholeDatabase = hasTrait(warning, 'outage') || warning.code === 'database/disagreement';
     if (!isAboutWholeDatabase) return null;
     const replicas = listReplicas(warning, lab).filter(
       (one) => (isOutOfOrder(one) || lab.absences.has(one.node)) && isNeeded(one, warning),
@@ -202,7 +194,7 @@ const otherLostServers = lostServers(({ leads }, { code }) => code !== 'database
 const cutLinks: CauseRule = (warning, lab) => {
   const replicas = listReplicas(warning, lab);
   const isCut = replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-  return isOutageWarning(warning) && isCut ? ({ code }) => code === 'link/cut' : null;
+  return hasTrait(warning, 'outage') && isCut ? ({ code }) => code === 'link/cut' : null;
 };
 
 /** A failover manager moves the clients' address after it has promoted a server, and no node has it meanwhile. */
@@ -220,7 +212,7 @@ const stuckManager: CauseRule = (warning) =>
 
 /** If no server is to blame for an outage, a fault of its whole cluster is, such as a voter that is no node. */
 const clusterFault: CauseRule = (warning) =>
-  isOutageWarning(warning)
+  hasTrait(warning, 'outage')
     ? (cause) =>
         cause.node === undefined &&
         cause.code !== 'node/away' &&
@@ -237,9 +229,10 @@ const wrongMembers: CauseRule = (warning) =>
 /** What clients and peers report about a server follows from that server's own fault, unless they know better. */
 const ownServer: CauseRule = (warning, lab) => {
   const { node, remedies = [] } = warning;
-  if (node === undefined || remedies.length > 0 || !(isClientWarning(warning) || isLinkSymptom(warning))) return null;
+  if (node === undefined || remedies.length > 0 || !(hasTrait(warning, 'client') || isLinkSymptom(warning)))
+    return null;
   // A program with an area of its own uses the leader, and not the server on its own node.
-  if (!isClientWarning(warning) && !isAboutServers(warning)) return null;
+  if (!hasTrait(warning, 'client') && !isAboutServers(warning)) return null;
   // A server that may not take over still serves and replicates. Lag is the least specific symptom.
   return (cause) =>
     isServerFault(cause, node, warning, lab) &&
@@ -249,12 +242,12 @@ const ownServer: CauseRule = (warning, lab) => {
 
 /** Nobody can replicate from, or write to, a database that has an outage. */
 const databaseOutage: CauseRule = (warning, lab) => {
-  if (!isClientWarning(warning) && !isLinkSymptom(warning)) return null;
+  if (!hasTrait(warning, 'client') && !isLinkSymptom(warning)) return null;
   const isServing = (cause: Warning) => findDatabase(cause, lab)?.withoutQuorum !== undefined;
   // Commits wait because standbys are missing, and not the other way round.
   return (cause) =>
-    isOutageWarning(cause) &&
-    (cause.code !== 'database/commits-wait' || isClientWarning(warning)) &&
+    hasTrait(cause, 'outage') &&
+    (cause.code !== 'database/commits-wait' || hasTrait(warning, 'client')) &&
     (cause.database === warning.database || (usesAllDatabases(warning) && !isServing(cause)));
 };
 
@@ -279,7 +272,7 @@ const upstreamServer: CauseRule = (warning, lab) => {
     upstreams.some(({ replica, id }) => {
       if (cause === lab.absences.get(replica.node)) return true;
       if (cause.node !== replica.node || (cause.database ?? id) !== id) return false;
-      if (isClientWarning(cause)) return isClient || cause.code === 'client/unreachable';
+      if (hasTrait(cause, 'client')) return isClient || cause.code === 'client/unreachable';
       return isOutOfOrder(replica) && isAboutServers(cause) && !isLinkSymptom(cause);
     });
 };

@@ -3,9 +3,8 @@ import { getClientTraffic, getPeerTraffic } from './mark-links.ts';
 import { isCutFrom, type Replica } from '../model/replica.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
-import type { Warning } from '../model/warning.ts';
+import { hasTrait, type Warning } from '../model/warning.ts';
 import type { LabLink } from '../model/link.ts';
-import type { WarningCode } from '../model/warning-codes.ts';
 import { getTally } from './quorum.ts';
 import { advise, quoteRemedy, type Advice } from './remedy.ts';
 import { describeCuts, describeSlowLinks } from '../text/link-summary.ts';
@@ -21,20 +20,12 @@ const descriptionCache = new WeakMap<KnownLinks, readonly LinkFaultText[]>();
 
 const healRemedy = { do: 'heal' } as const;
 
-/** The codes of warnings that one server reports about another when the link between them is faulty. */
-const symptomCodes: readonly WarningCode[] = [
-  'database/disagreement',
-  'replica/behind',
-  'replica/not-in-sync',
-  'replica/offline',
-  'replica/unreachable',
-];
-
 /**
  * Whether a link fault can be the cause of a warning. That includes every warning that has `peers`, the nodes at the
  * other end of a link.
  */
-export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptomCodes.includes(code) || peers !== undefined;
+export const isLinkSymptom = (warning: Warning): boolean =>
+  hasTrait(warning, 'link-symptom') || warning.peers !== undefined;
 
 /**
  * Rewrites the warnings of a lab whose links have faults:

@@ -15,8 +15,8 @@ import type { VerdictInput } from './verdict-types.ts';
 import { isChangedByOtherProcess } from './other-process.ts';
 import { findInterruption } from './interruption.ts';
 import { keepsAdvice, traceRootCauses } from './root-causes.ts';
-import { isAboutRemovedNode, isAboutServers, isWorkInProgress } from './warning-kinds.ts';
-import type { Warning } from '../model/warning.ts';
+import { isAboutServers, isWorkInProgress } from './warning-kinds.ts';
+import { hasTrait, type Warning } from '../model/warning.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
@@ -101,7 +101,7 @@ function selectAdvisingWarnings(lab: VerdictInput): Record<'rootCauses' | 'outag
  */
 function hasFormerMember({ nodes, warnings = [] }: VerdictInput): boolean {
   const saysRemoved = (warning: Warning, { state }: VerdictInput['nodes'][number]) =>
-    isAboutRemovedNode(warning) || (warning.code === 'node/not-a-member' && state === 'stopped');
+    hasTrait(warning, 'removed') || (warning.code === 'node/not-a-member' && state === 'stopped');
   return nodes.some(
     (node) => !isMember(node) && warnings.some((warning) => warning.node === node.name && saysRemoved(warning, node)),
   );

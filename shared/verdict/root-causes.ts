@@ -1,22 +1,18 @@
-import { refersTo, toReference, type Warning } from '../model/warning.ts';
+import { hasTrait, refersTo, toReference, type Warning } from '../model/warning.ts';
 import { omitKeys } from '../omit-keys.ts';
 import { causeRules } from './cause-rules.ts';
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
 import type { VerdictInput } from './verdict-types.ts';
-import { explainsAbsence, isLayoutWarning, isOutageWarning, isWorkInProgress } from './warning-kinds.ts';
+import { isWorkInProgress } from './warning-kinds.ts';
 
 type WarnedLab = Pick<VerdictInput, 'nodes' | 'databases' | 'warnings'>;
 
 /** Maps each warning that is a mere consequence to its root cause. */
 export type RootCauses = ReadonlyMap<Warning, Warning>;
 
-/** A split brain outlasts its cause, and a fault that was injected has none. */
-const isAlwaysRoot = ({ code }: Warning) =>
-  code === 'database/split' || code === 'disk/fault' || code === 'node/away' || code.startsWith('link/');
-
 /** A fault is never folded under a warning that leaves the lab green. */
 const canCause = (cause: Warning, warning: Warning) =>
-  !isLayoutWarning(cause) && (cause.informational !== true || warning.informational === true);
+  !hasTrait(cause, 'layout') && (cause.informational !== true || warning.informational === true);
 
 /**
  * Finds the root cause of each of a lab's warnings, by the rules in cause-rules.ts. A link that would close a cycle is
@@ -38,7 +34,7 @@ export function traceRootCauses(lab: WarnedLab, assumedAbsences: ReadonlyMap<str
     return cause === undefined ? warning : findRoot(cause);
   };
   for (const rule of causeRules)
-    for (const warning of warnings.filter((one) => !causes.has(one) && !isAlwaysRoot(one))) {
+    for (const warning of warnings.filter((one) => !causes.has(one) && !hasTrait(one, 'root'))) {
       const isCause = rule(warning, { nodes, databases, absences });
       if (isCause === null) continue;
       const cause = candidates.find((one) => isCause(one) && canCause(one, warning) && findRoot(one) !== warning);
@@ -57,7 +53,7 @@ export function buildAbsenceWarnings({
   warnings = [],
 }: WarnedLab): readonly { readonly nodes: readonly string[]; readonly warning: Warning }[] {
   const unexplainedNodes = nodes.filter(
-    ({ name }) => !warnings.some((one) => one.node === name && explainsAbsence(one)),
+    ({ name }) => !warnings.some((one) => one.node === name && hasTrait(one, 'absence')),
   );
   return describeUnavailableNodes(unexplainedNodes).map(({ nodes: names, sentence }) => {
     const [node, otherNode] = names;
@@ -71,7 +67,7 @@ function findAbsences(lab: WarnedLab): ReadonlyMap<string, Warning> {
   const { warnings = [] } = lab;
   const unavailableNodes = describeUnavailableNodes(lab.nodes).flatMap(({ nodes }) => nodes);
   const absences = new Map<string, Warning>();
-  for (const warning of warnings.filter(explainsAbsence)) {
+  for (const warning of warnings.filter((one) => hasTrait(one, 'absence'))) {
     const { node = '', code } = warning;
     if (!absences.has(node) && (unavailableNodes.includes(node) || code.startsWith('fencing/')))
       absences.set(node, warning);
@@ -88,7 +84,7 @@ function findAbsences(lab: WarnedLab): ReadonlyMap<string, Warning> {
  * cause, and its own repair would fail or do harm meanwhile.
  */
 export const keepsAdvice = (consequence: Warning, rootCause: Warning): boolean =>
-  isOutageWarning(consequence) && !isWorkInProgress(rootCause);
+  hasTrait(consequence, 'outage') && !isWorkInProgress(rootCause);
 
 /**
  * Returns the lab with `followsFrom` set on exactly those warnings that follow from another. A consequence loses the

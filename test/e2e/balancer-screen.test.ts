@@ -85,7 +85,9 @@ test('if the load balancer is down, the databases are shown as unreachable altho
   page,
 }) => {
   const message = 'balancer does not run, so clients cannot reach the databases, and standbys do not replicate.';
-  const warnings = [{ code: 'balancer/away' as const, message, fix: 'Start balancer', node: 'balancer' }];
+  const warnings = [
+    { code: 'balancer/away', traits: ['cause', 'absence'], message, fix: 'Start balancer', node: 'balancer' },
+  ] as const;
   const server = await openView(page, view(['node-1']));
   const silent = { source: 'show stat of HAProxy', observedAt: Date.now(), answers: false };
   const ended = { state: 'stopped' as const, ended: 'killed' as const, exitCode: 137, usage: null, answers: silent };

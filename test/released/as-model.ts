@@ -1,3 +1,5 @@
+import { declareWarnings, type WarningCode } from '../../shared/model/warning-codes.ts';
+
 /** Maps keys of the public JSON to their names in the internal model, where the two differ. */
 const renamed: Readonly<Record<string, string>> = {
   aside: 'auxiliary',
@@ -16,6 +18,9 @@ export function convertPublicJsonToModel(json: unknown): unknown {
   const entries = Object.entries(json).map(([key, value]: [string, unknown]) => {
     if (value === 'flow' && (key === 'do' || key === 'kind')) return [key, 'action'];
     if (value === 'restore' && key === 'do') return [key, 'reconnect'];
+    // A recipe's warnings are a table of meanings, and not a list.
+    if (key === 'warnings' && !Array.isArray(value))
+      return [key, declareWarnings(['cause'], value as Record<WarningCode, string>)];
     // An event's attributes have the same keys in both forms.
     return [renamed[key] ?? key, key === 'attributes' ? value : convertPublicJsonToModel(value)];
   });

@@ -1,9 +1,10 @@
 import type { JoinMistake } from '../../../shared/model/forming.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../shared/model/warning.ts';
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
+import { isInArea } from '../../../shared/verdict/warning-kinds.ts';
 import { hasJoined, hasOwnCluster } from '../recipes/by-hand.ts';
 import type { FailureExplanation } from '../steps/step.ts';
 import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
@@ -155,14 +156,14 @@ function listLeadingWords(line: string): readonly string[] {
 }
 
 /**
- * Whether a warning only says that a node's server does not work yet.
+ * Whether a warning is about a node whose server is not expected to work yet, and not about its membership, its
+ * interfaces or its absence.
  * @param waitingNodes those that have steps left, or have just had their last
  */
 export const isAboutWaitingNode = (warning: Warning, waitingNodes: readonly string[]): boolean =>
   waitingNodes.includes(warning.node ?? '') &&
-  !/^(?:link|disk|member|interface)\/|^node\/(?:away|out-of-memory)$|^replica\/(?:crashing|foreign|damaged)$/.test(
-    warning.code,
-  );
+  warning.code !== 'node/away' &&
+  !isInArea(warning, 'member', 'interface');
 
 /** Finds a running node that is no member, and about which an observer warns. */
 function findStuckNode({ plan, view, waitingNodes }: Facts): FoundMistake | null {
@@ -176,7 +177,8 @@ function findStuckNode({ plan, view, waitingNodes }: Facts): FoundMistake | null
       outsiders.includes(one.node ?? '') &&
       !isInformationalWarning(one) &&
       one.recoversFrom === undefined &&
-      !isAboutWaitingNode(one, waitingNodes),
+      // A full disk has a repair of its own, and does not show that the node has tried to join.
+      (!isAboutWaitingNode(one, waitingNodes) || (hasTrait(one, 'diagnosis') && !hasTrait(one, 'disk'))),
   );
   if (warning?.node === undefined) return null;
   const { node, message, quote } = warning;

@@ -1,6 +1,6 @@
 import type { RepairStep } from '../../../shared/model/challenge.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../shared/model/warning.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
@@ -35,9 +35,7 @@ export const findTroubleWarnings = (
 ): readonly Warning[] =>
   expectedWarning === null
     ? []
-    : findMatchingWarnings(view, expectedWarning, affectedNodes).filter(
-        ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
-      );
+    : findMatchingWarnings(view, expectedWarning, affectedNodes).filter((warning) => !hasTrait(warning, 'standing'));
 
 /** The first pass: builds the hints for a trouble that was just staged, before any warning has appeared. */
 export function buildInitialHints(

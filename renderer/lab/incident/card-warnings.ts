@@ -2,9 +2,8 @@ import type { FaultAnalysis } from '../../../shared/incident/faults.ts';
 import type { StoryFault } from '../../../shared/incident/story-faults.ts';
 import { omitButtonAdvice, omitTitle } from '../../../shared/incident/warning-text.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../shared/model/warning.ts';
 import { omitKeys } from '../../../shared/omit-keys.ts';
-import { explainsAbsence } from '../../../shared/verdict/warning-kinds.ts';
 import type { RepairOption } from '../actions/repair.ts';
 import { getQuoteKind } from './quote-text.ts';
 import type { TimelineRow } from './timeline.ts';
@@ -69,7 +68,7 @@ export function placeWarnings({
     .flatMap(({ kind, warnings }) => (kind === 'links' ? warnings : []))
     .map((warning) => ({ ...warning, message: '', fix: '' }));
   // The timeline also has each fencing.
-  const absences = explainedWarnings.filter((one) => explainsAbsence(one) && one.code !== 'node/fenced');
+  const absences = explainedWarnings.filter((one) => hasTrait(one, 'absence') && one.code !== 'node/fenced');
   // A database that waits for a lost node can be why an outage outlasts the failover.
   const waits = explainedWarnings.filter(
     ({ code, waitsFor, recoversFrom }) =>

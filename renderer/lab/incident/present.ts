@@ -7,11 +7,11 @@ import type { WritingView } from '../../../shared/model/writing.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { findInterruption } from '../../../shared/verdict/interruption.ts';
 import type { StatusMark, Verdict } from '../../../shared/verdict/verdict-types.ts';
-import { isClientWarning } from '../../../shared/verdict/warning-kinds.ts';
 import { labWords } from '../words.ts';
 import { buildRiskLines, type RiskLine } from './risk-lines.ts';
 import { findRecoveryTimer, type FailoverWait, type RunningTimer } from './running-timer.ts';
 import { describeFailingTraffic } from '../../../shared/verdict/health.ts';
+import { hasTrait } from '../../../shared/model/warning.ts';
 
 const words = labWords.incident;
 
@@ -85,7 +85,7 @@ function describeWrites(view: LabView, { verdict, title }: CardState, writing: W
     .filter(({ state, cut }) => state === 'running' && !cut)
     .map(({ name }) => name)
     .filter((name) =>
-      view.warnings.some((one) => one.node === name && isClientWarning(one) && one.recoversFrom === undefined),
+      view.warnings.some((one) => one.node === name && hasTrait(one, 'client') && one.recoversFrom === undefined),
     );
   if (refusing.length > 0) return words.cannotWriteThrough(formatNodeList(refusing));
   return isPossible && describeFailingTraffic(view) === null ? words.acceptsWrites : headline;

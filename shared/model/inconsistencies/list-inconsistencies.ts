@@ -1,8 +1,7 @@
-import { isEffectWarning } from '../../incident/faults.ts';
 import { mentionsWord } from '../../text/mentions.ts';
 import { isChangedByOtherProcess } from '../../verdict/other-process.ts';
 import type { LabView } from '../lab.ts';
-import { listSubjects, type Warning } from '../warning.ts';
+import { hasTrait, listSubjects, type Warning } from '../warning.ts';
 import { checkEntities } from './entities.ts';
 import { checkMembers, checkServerIds } from './identities.ts';
 import type { Inconsistency } from './inconsistency.ts';
@@ -21,7 +20,7 @@ export function listInconsistencies(view: LabView): readonly Warning[] {
     ...checkEntities(view),
   ];
   // An effect, such as a lost quorum, may list a server without saying what is wrong with it.
-  const causes = view.warnings.filter((warning) => !isEffectWarning(warning));
+  const causes = view.warnings.filter((warning) => !hasTrait(warning, 'effect'));
   const hasKnownFault = (node: string) =>
     causes.some((warning) => warning.node === node) ||
     view.nodes.some(({ name, state, cut }) => name === node && (state !== 'running' || cut));

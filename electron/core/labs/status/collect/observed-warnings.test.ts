@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../../../shared/model/warning.ts';
+import { declareWarnings } from '../../../../../shared/model/warning-codes.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
 import type { Observations } from '../../../observers/observer.ts';
 import { buildLabView } from '../../lab-view.ts';
@@ -7,12 +8,16 @@ import { NodeExitTracker } from '../../node-exit-tracker.ts';
 import type { PassContext } from '../pass.ts';
 import { listObservedWarnings } from './observed-warnings.ts';
 
+const productCodes = declareWarnings(['cause', 'absence'], { 'node/fenced': '' });
+
 const setUpWarnings: readonly Warning[] = [
   { code: 'port/unbound', message: '', unfinished: true },
   { code: 'database/even-voters', message: '' },
 ];
 
-function listCodes({
+const listCodes = (options: Parameters<typeof listWarnings>[0]) => listWarnings(options).map(({ code }) => code);
+
+function listWarnings({
   warnings = setUpWarnings,
   state = 'running',
   formsCluster = true,
@@ -21,6 +26,7 @@ function listCodes({
   isSetUpElsewhere = false,
   formerMembers = [] as string[],
   hasFormed = false,
+  joiningNodes = null as string[] | null,
 }) {
   const nodes = ['node-1', 'node-2'].map(
     (node) => ({ node, id: node, state, labels: {}, attachedNetworks: [], since: 0 }) as unknown as FoundNode,
@@ -49,15 +55,15 @@ function listCodes({
     now: 60_000,
   });
   const context = {
-    resources: { listing },
+    resources: { listing, recipe: { info: { warnings: productCodes } } },
     observers: isSetUpElsewhere
       ? { openRunWatch: { warning: { code: 'change/running' } } }
-      : { formingWatch: { hasFormed } },
+      : { formingWatch: { hasFormed, state: joiningNodes && { plan: { nodes: joiningNodes } } } },
     observations,
     isDeploy,
     currentAndFormerMembers: new Set(formerMembers),
   } as unknown as PassContext;
-  return listObservedWarnings(view, context).map(({ code }) => code);
+  return listObservedWarnings(view, context);
 }
 
 describe('a lab in which node-2 is not a member', () => {
@@ -75,6 +81,28 @@ describe('a lab in which node-2 is not a member', () => {
   it('reports clients that have never worked once the user has formed it', () => {
     const lab = { formsCluster: false, warnings: [{ code: 'client/refused', message: '', unfinished: true }] as const };
     expect([listCodes(lab), listCodes({ ...lab, hasFormed: true })]).toEqual([[], ['client/refused']]);
+  });
+
+  it('reports a full disk while the user forms it, even if the observer takes it for an unfinished set-up', () => {
+    const warnings = [
+      { code: 'replica/cannot-write', message: '', node: 'node-2', unfinished: true },
+      { code: 'replica/stopped', message: '', node: 'node-2', unfinished: true },
+    ] as const;
+    expect(listCodes({ formsCluster: false, warnings })).toEqual(['replica/cannot-write']);
+  });
+
+  it('reports missing data unless its node has yet to join', () => {
+    const warnings = [{ code: 'replica/damaged', message: '', node: 'node-2', unfinished: true }] as const;
+    const formed = { formsCluster: false, hasFormed: true, warnings };
+    expect(listCodes({ ...formed, hasFormed: false })).toEqual([]);
+    expect(listCodes({ ...formed, joiningNodes: ['node-2'] })).toEqual([]);
+    expect(listCodes({ ...formed, joiningNodes: ['node-3'] })).toEqual(['replica/damaged']);
+    expect(listCodes(formed)).toEqual(['replica/damaged']);
+  });
+
+  it("gives a product's own warning the traits that its recipe declares", () => {
+    const warnings = listWarnings({ warnings: [{ code: 'node/fenced', message: '' }] });
+    expect(warnings.filter((one) => hasTrait(one, 'absence'))).toMatchObject([{ code: 'node/fenced' }]);
   });
 
   it('has no warning of a lost quorum during its deploy, unless a node is broken', () => {

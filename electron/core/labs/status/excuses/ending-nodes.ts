@@ -12,5 +12,5 @@ export function findEndingNodesExcuse(view: LabView, exitTracker: NodeExitTracke
   const nodes = view.nodes
     .filter(({ id, state }) => state === 'running' && exitTracker.isExitExpected(id, view.at))
     .map(({ name }) => name);
-  return nodes.length === 0 ? null : { nodes, announce: (shown) => shown };
+  return nodes.length === 0 ? null : { nodes };
 }

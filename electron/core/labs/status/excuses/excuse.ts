@@ -1,28 +1,25 @@
-import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import { listLabLinks } from '../../../../../shared/links/reach.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { isWorkNotice } from '../../../../../shared/model/node-work.ts';
-import { listSubjects, type Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, listSubjects, type Warning } from '../../../../../shared/model/warning.ts';
 import { isInformationalWarning } from '../../../../../shared/verdict/health.ts';
-import { isAboutInterruption } from '../../../../../shared/verdict/interruption.ts';
 import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
-import { isChangedByOtherProcess } from '../../../../../shared/verdict/other-process.ts';
 import { getTally } from '../../../../../shared/verdict/quorum.ts';
 import { traceRootCauses } from '../../../../../shared/verdict/root-causes.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
-import { isDiskWarning, isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.ts';
 
 /**
  * Something that makes a lab look broken without being its fault: a snapshot, sleep or overload of the computer, a
- * restart of the engine, Quorate's own work on a node, or a node that has just come back.
+ * restart of the engine, Quorate's own work on a node, a node that has just come back, or an unfinished set-up.
  */
 export interface Excuse {
   /** Makes the view say what is going on, e.g. with a notice. */
-  readonly announce: (view: LabView) => LabView;
+  readonly announce?: (view: LabView) => LabView;
   /** The nodes that it disturbs. Missing if it disturbs the whole lab. */
   readonly nodes?: readonly string[];
   /** Set if Quorate itself stops, empties or reconfigures these nodes. */
   readonly isOwnWork?: true;
+  /** Set if the user has yet to set up the nodes, or has taken them out of the cluster. */
+  readonly isSetUp?: true;
   /** Corrects which warnings it explains. By default, those that its nodes can have caused. */
   readonly explains?: (warning: Warning, isCausedByNodes: boolean) => boolean;
   /** What a warning that it explains becomes. By default, it is dropped. */
@@ -31,7 +28,7 @@ export interface Excuse {
 
 /** Returns a view with the notice of an excuse, and without the alarms that it explains. */
 export function applyExcuse(plainView: LabView, excuse: Excuse): LabView {
-  const view = excuse.announce(plainView);
+  const view = excuse.announce?.(plainView) ?? plainView;
   const explained = listExplainedWarnings(view, excuse);
   const warnings = view.warnings.flatMap((one) => (explained.includes(one) ? (excuse.reword?.(one) ?? []) : [one]));
   return { ...view, warnings };
@@ -41,17 +38,18 @@ export function applyExcuse(plainView: LabView, excuse: Excuse): LabView {
  * The one rule for what no excuse hides: a split brain, an injected fault, a lack of memory, an open run, a notice, and
  * a diagnosis. Only Quorate's own work explains a diagnosis, since it stops servers and replaces data on purpose.
  */
-function isNeverHidden(warning: Warning, { databases }: LabView, { isOwnWork, nodes }: Excuse): boolean {
-  const { code, quote, isCauseUnknown } = warning;
+function isNeverHidden(warning: Warning, { databases }: LabView, { isOwnWork, isSetUp, nodes }: Excuse): boolean {
+  const { code, quote, isCauseUnknown, unfinished } = warning;
   if (code === 'database/split') return databases.some((database) => getTally(database).state === 'split');
-  if (/^(?:link|disk)\/|^(?:host\/away|node\/out-of-memory)$|\/(?:interrupted|running)$/.test(code)) return true;
-  if (isAboutInterruption(warning) || isWorkNotice(warning)) return true;
+  if (hasTrait(warning, 'never-hidden', 'notice')) return true;
+  if (isOwnWork === true) return false;
+  // A server that is not set up yet logs why it does not start, and its observer may know that it has no data yet.
+  if (isSetUp === true) return hasTrait(warning, 'diagnosis') && !(unfinished && hasTrait(warning, 'unusable'));
   // A server also logs a reason when it merely cannot reach another one.
   const isAboutOneServer = nodes === undefined || warning.node !== undefined;
   const isCauseLogged =
     quote?.log !== undefined && isCauseUnknown !== true && isAboutOneServer && !isLinkSymptom(warning);
-  const isDiagnosis = code === 'replica/crashing' || isUnusableReplica(warning) || isDiskWarning(warning);
-  return isOwnWork !== true && (isDiagnosis || (isCauseLogged && !isEffectWarning(warning)));
+  return hasTrait(warning, 'diagnosis') || (isCauseLogged && !hasTrait(warning, 'effect'));
 }
 
 function listExplainedWarnings(view: LabView, excuse: Excuse): readonly Warning[] {
@@ -65,7 +63,7 @@ function listExplainedWarnings(view: LabView, excuse: Excuse): readonly Warning[
   const absence: Warning = { code: 'node/away', message: '' };
   const rootCauses = traceRootCauses(view, new Map(nodes.map((node) => [node, absence])));
   const isAboutNodes = (warning: Warning) => {
-    const canBeAboutOthers = warning.node === undefined || isLinkSymptom(warning) || isEffectWarning(warning);
+    const canBeAboutOthers = warning.node === undefined || isLinkSymptom(warning) || hasTrait(warning, 'effect');
     const subjects = canBeAboutOthers ? listSubjects(warning) : [warning.node];
     return subjects.some((one) => nodes.includes(one)) && !subjects.some((one) => otherDownNodes.includes(one));
   };
@@ -76,13 +74,10 @@ function listExplainedWarnings(view: LabView, excuse: Excuse): readonly Warning[
     );
   };
   // An effect on the whole lab is only explained if nothing else is wrong.
-  const isLabEffect = (warning: Warning) => warning.node === undefined && isEffectWarning(warning);
+  const isLabEffect = (warning: Warning) => warning.node === undefined && hasTrait(warning, 'effect');
   const explained = candidates.filter((one) => !isLabEffect(one) && explains(one, isCausedByNodes(one)));
   const isOtherCause = (warning: Warning) =>
-    !explained.includes(warning) &&
-    !isEffectWarning(warning) &&
-    !isInformationalWarning(warning) &&
-    !isChangedByOtherProcess({ warnings: [warning] });
+    !explained.includes(warning) && !isInformationalWarning(warning) && !hasTrait(warning, 'effect', 'other-process');
   const hasOtherCause = otherDownNodes.length > 0 || view.warnings.some(isOtherCause);
   return [...explained, ...candidates.filter((one) => isLabEffect(one) && explains(one, !hasOtherCause))];
 }

@@ -19,6 +19,6 @@ export class LinkChange {
     if (length > (this.#linkCount ?? Infinity)) this.#grownAt = view.at;
     this.#linkCount = length;
     if (view.at - this.#grownAt > listingMs) return null;
-    return { announce: (shown) => shown, explains: (warning) => isLinkSymptom(warning) };
+    return { explains: isLinkSymptom };
   }
 }

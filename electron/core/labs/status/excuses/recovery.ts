@@ -1,12 +1,16 @@
-import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import type { LabState, LabView, RecoveringNode } from '../../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { listSubjects, type RecoveryCause, type Warning, isSameProblem } from '../../../../../shared/model/warning.ts';
+import {
+  hasTrait,
+  listSubjects,
+  type RecoveryCause,
+  type Warning,
+  isSameProblem,
+} from '../../../../../shared/model/warning.ts';
 import { omitKeys } from '../../../../../shared/omit-keys.ts';
 import { isLinkSymptom } from '../../../../../shared/verdict/link-warnings.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
-import { isClientWarning, isServerDownWarning } from '../../../../../shared/verdict/warning-kinds.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
 import type { Excuse } from './excuse.ts';
 
@@ -154,8 +158,8 @@ function isLateResult(view: LabView, one: Return, warning: Warning): boolean {
   if (code === 'replica/offline' || code === 'traffic/lost') return getAgeMs(view, one) <= periodsMs.reconnect;
   // An offline member refuses its clients for as long as it is marked so.
   const followsLateResult = () =>
-    view.warnings.some((other) => other.node === node && !isClientWarning(other) && isLateResult(view, one, other));
-  return isClientWarning(warning) && (getAgeMs(view, one) <= periodsMs.clientFailure || followsLateResult());
+    view.warnings.some((other) => other.node === node && !hasTrait(other, 'client') && isLateResult(view, one, other));
+  return hasTrait(warning, 'client') && (getAgeMs(view, one) <= periodsMs.clientFailure || followsLateResult());
 }
 
 /**
@@ -173,11 +177,12 @@ const isSymptom = (warning: Warning): boolean =>
   (warning.isCauseUnknown === true ||
     warning.unfinished === true ||
     warning.code.startsWith('daemon/') ||
-    [isServerDownWarning, isLinkSymptom, isEffectWarning].some((isKind) => isKind(warning)));
+    hasTrait(warning, 'server-down', 'effect') ||
+    isLinkSymptom(warning));
 
 /** Whether a warning is about how the lab is built, and not about how it works at the moment. */
-const isStandingWarning = ({ code, informational }: Warning): boolean =>
-  informational === true || code === 'database/even-voters' || code === 'database/one-domain';
+const isStandingWarning = (warning: Warning): boolean =>
+  warning.informational === true || hasTrait(warning, 'standing');
 
 /** Whether a node works again, in a lab that cannot be healthy because another node is down. */
 function worksInDegradedLab({ nodes, databases, warnings }: LabView, node: string): boolean {
@@ -213,7 +218,7 @@ const withState = (view: LabView, state: LabState): LabView => ({
 /** @param view null unless the warning is about the very node that has come back */
 function adviseWaiting(warning: Warning, cause: RecoveryCause, view: LabView | null): Warning {
   const server = view?.databases.find(({ id }) => id === warning.database)?.short;
-  const isStarting = cause === 'start' && isServerDownWarning(warning) && server !== undefined;
+  const isStarting = cause === 'start' && hasTrait(warning, 'server-down') && server !== undefined;
   // Without a known cause, the quote was only a guess at it.
   const explained = warning.isCauseUnknown === true ? omitKeys(warning, 'isCauseUnknown', 'quote') : warning;
   return {

@@ -1,7 +1,7 @@
 import type { Replica } from '../../../../../shared/model/replica.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../../shared/model/node.ts';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../../../shared/model/warning.ts';
 import type { ActionInfo } from '../../../../../shared/model/recipe.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
@@ -15,9 +15,6 @@ import type { HasPersisted } from '../../../observers/problem-debouncer.ts';
  * How long a state must persist to get a warning. A supervisor's restart of a server, and an election, take less time.
  */
 const debounceMs = 2000;
-
-/** The warnings that say that a cluster is too small, or has an even number of voters. */
-const clusterSizeCodes: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
 
 /**
  * Adds generic warnings where the recipe gave none, so that every amber (`warn`) or red (`danger`) headline has a
@@ -51,9 +48,7 @@ export function withMissingWarnings(
   const consequences = traceRootCauses(viewWithWarnings);
   const relevantWarnings = viewWithWarnings.warnings.filter(
     (warning) =>
-      warning.informational !== true &&
-      !consequences.has(warning) &&
-      (isHealthy || !clusterSizeCodes.includes(warning.code)),
+      warning.informational !== true && !consequences.has(warning) && (isHealthy || !hasTrait(warning, 'layout')),
   );
   const hasAdvice =
     relevantWarnings.some(({ fix }) => fix !== undefined) || listRepairs(viewWithWarnings, actions).length > 0;

@@ -26,9 +26,8 @@ test('a stopped node that is no member is replaced or removed, and not finished'
 
 test('the advice of the product for a removed node is the only repair', () => {
   const remedies = [{ do: 'remove-member', node: 'node-3', force: true }] as const;
-  expect(listCommands(withNonMember({ code: 'replica/leftover', message: '', node: 'node-3', remedies }))).toEqual([
-    'quorate member remove lab node-3 --force',
-  ]);
+  const leftover: Warning = { code: 'replica/leftover', traits: ['cause', 'removed'], message: '', node: 'node-3' };
+  expect(listCommands(withNonMember({ ...leftover, remedies }))).toEqual(['quorate member remove lab node-3 --force']);
 });
 
 test('an unfinished deploy is finished, even if one of its nodes is stopped', () => {

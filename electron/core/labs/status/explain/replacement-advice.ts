@@ -1,9 +1,8 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { advise, isNodeRemoval, quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
-import { isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.ts';
 
 /**
  * Adds the advice to replace a member whose data is unusable, after the repairs that its product knows, and a stopped
@@ -11,7 +10,7 @@ import { isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.t
  */
 export function withReplacementAdvice(view: LabView): LabView {
   const nonMemberWarnings = listStoppedNonMemberWarnings(view);
-  if (nonMemberWarnings.length === 0 && !view.warnings.some(isUnusableReplica)) return view;
+  if (nonMemberWarnings.length === 0 && !view.warnings.some((one) => hasTrait(one, 'unusable'))) return view;
   const warnings = view.warnings.map((warning) => adviseReplacement(view, warning));
   return { ...view, warnings: [...warnings, ...nonMemberWarnings] };
 }
@@ -19,7 +18,7 @@ export function withReplacementAdvice(view: LabView): LabView {
 /** The new member gets its data from another node, which has to lead. */
 function adviseReplacement({ name, databases }: LabView, warning: Warning): Warning {
   const { node, fix, remedies = [] } = warning;
-  if (node === undefined || !isUnusableReplica(warning) || remedies.some(isNodeRemoval)) return warning;
+  if (node === undefined || !hasTrait(warning, 'unusable') || remedies.some(isNodeRemoval)) return warning;
   const quorums = databases.filter(({ id }) => id === (warning.database ?? id)).map(getQuorum);
   const hasOtherSource =
     quorums.length > 0 && quorums.every(({ state, leader }) => state === 'quorum' && leader !== node);

@@ -1,7 +1,7 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { recoverQuorumId, type ActionInfo } from '../../../../../shared/model/recipe.ts';
 import { hasElections } from '../../../../../shared/model/replication.ts';
-import { toReference, type Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { omitKeys } from '../../../../../shared/omit-keys.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import {
@@ -19,7 +19,6 @@ import {
   listStaleServersStartedBy,
   type StaleServer,
 } from '../../../../../shared/verdict/stale-membership.ts';
-import { isServerDownWarning, isUnusableReplica } from '../../../../../shared/verdict/warning-kinds.ts';
 import type { HasPersisted } from '../../../observers/problem-debouncer.ts';
 
 /** A server that has just started replays its log, and passes through each member list that it ever had. */
@@ -66,7 +65,7 @@ export function withStaleMembershipWarnings(
     const startsStaleServer =
       (warning.remedies ?? []).some((remedy) => listStaleServersStartedBy(staleServers, remedy, actions).length > 0) ||
       staleServers.some(({ node }) => mentionsRemedy(warning.fix ?? '', view.name, { do: 'start', nodes: [node] }));
-    const isSymptom = isServerDownWarning(warning) || warning.code.startsWith('daemon/');
+    const isSymptom = hasTrait(warning, 'server-down') || warning.code.startsWith('daemon/');
     // A node that the running cluster does not list looks removed, but may have the only copy of the older cluster.
     const erasesOwnCluster = (warning.remedies ?? []).some(
       (remedy) =>
@@ -80,11 +79,11 @@ export function withStaleMembershipWarnings(
 }
 
 const knowsMore = (warning: Warning): boolean =>
-  isUnusableReplica(warning) || warning.code === 'node/removed' || isKnownNotToStart(warning);
+  hasTrait(warning, 'unusable') || warning.code === 'node/removed' || isKnownNotToStart(warning);
 
 /** Whether the cause of a server's failure is known, and only allows its node's removal, as after a wipe. */
 const isKnownNotToStart = (warning: Warning): boolean =>
-  isServerDownWarning(warning) && warning.remedies?.length === 1 && warning.remedies.every(isNodeRemoval);
+  hasTrait(warning, 'server-down') && warning.remedies?.length === 1 && warning.remedies.every(isNodeRemoval);
 
 const isAbout = ({ database }: Warning, databaseId: string | undefined): boolean =>
   database === undefined || databaseId === undefined || database === databaseId;

@@ -1,10 +1,10 @@
 import type { Forming } from '../../../../../shared/model/forming.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { listSubjects, toReference, type Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, listSubjects, toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
 import { buildForming, listWaitingNodes } from '../../../forming/forming-view.ts';
+import { applyExcuse } from '../excuses/excuse.ts';
 import type { PassContext } from '../pass.ts';
-import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import { isAboutWaitingNode } from '../../../forming/mistakes.ts';
 import { listWriteRequirements } from '../../../../../shared/verdict/can-write.ts';
 import { listObstacles } from '../../../../../shared/verdict/write-requirements.ts';
@@ -36,13 +36,14 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const members = forming.nodes.filter((one) => one.state === 'member').map(({ node }) => node);
   const isUnfinished = (warning: Warning) =>
     isAboutWaitingNode(warning, isNotWorkingYet ? [...waitingNodes, ...members] : waitingNodes) ||
-    (isNotWorkingYet && warning.node === undefined && warning.code !== 'database/split' && isEffectWarning(warning));
+    (isNotWorkingYet && warning.node === undefined && hasTrait(warning, 'effect'));
   // Its address only looks like that of a node whose container is gone.
   const isAboutStrayEntry = ({ code, node }: Warning) =>
     state.strayEntry !== null &&
     forming.mistake !== undefined &&
     (code === 'member/unknown' || node === state.strayEntry.server.node);
-  const left = plainView.warnings.filter((warning) => !isUnfinished(warning) && !isAboutStrayEntry(warning));
+  const explains = (warning: Warning) => isUnfinished(warning) || isAboutStrayEntry(warning);
+  const left = applyExcuse(plainView, { isSetUp: true, explains }).warnings;
   // A member's files and logs are only compared with their state before the cluster, until it is complete.
   const isSuspect = ({ node }: NodeEvidence) =>
     !members.includes(node) ||
@@ -62,8 +63,8 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
     ...adviseWayOut(view.name, forming),
     ...(quote && { quote }),
   };
-  const follows = (warning: Warning) =>
-    listSubjects(warning).includes(node) && !/^(?:link|node\/away)/.test(warning.code);
+  // No mistake fills a disk, so that warning keeps its own advice.
+  const follows = (warning: Warning) => listSubjects(warning).includes(node) && !hasTrait(warning, 'root', 'disk');
   // Two primaries that never shared their data are no split brain, and the advice for one does not hold.
   const warnings = view.warnings
     .filter(({ code }) => !isSecondCluster || code !== 'database/split')
