@@ -1,6 +1,6 @@
 import { listWriteRequirements } from './can-write.ts';
 import type { VerdictInput } from './verdict-types.ts';
-import { findRootCause, type Warning } from '../model/warning.ts';
+import { hasTrait, findRootCause, type Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
@@ -10,26 +10,9 @@ import { plural } from '../text/sentences.ts';
 import { listSilentNodes } from './unobserved.ts';
 import { formatInstances } from './workload-forecast.ts';
 
-/**
- * The generic codes whose warnings never report a fault of their own. They describe how the lab was built, nodes
- * outside the cluster, a past sleep, or a fault that the node states or the headline already show. Any other warning
- * says so with `Warning.informational`.
- */
-const informationalCodes: readonly WarningCode[] = [
-  'computer/slept',
-  'database/even-voters',
-  'database/one-domain',
-  'lab/at-risk',
-  'node/away',
-  'node/not-a-member',
-  'node/removed',
-  'replica/paused',
-  'status/ignored',
-];
-
 /** Whether a warning is only informational, and reports no additional fault. */
-export const isInformationalWarning = ({ code, informational }: Pick<Warning, 'code' | 'informational'>): boolean =>
-  informational === true || informationalCodes.includes(code);
+export const isInformationalWarning = (warning: Pick<Warning, 'code' | 'traits' | 'informational'>): boolean =>
+  warning.informational === true || hasTrait(warning, 'informational');
 
 /**
  * Returns the first sentence about the root cause of the first warning that reports a fault, without its full stop.

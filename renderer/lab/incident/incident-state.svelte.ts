@@ -7,10 +7,9 @@ import { advanceStory, getEnd, type Story } from '../../../shared/incident/story
 import type { HistoryEntry } from '../../../shared/model/history.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { WritingView } from '../../../shared/model/writing.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../shared/model/warning.ts';
 import { FailingClient } from '../../../shared/incident/failing-client.ts';
 import { findInterruption } from '../../../shared/verdict/interruption.ts';
-import { isLayoutWarning } from '../../../shared/verdict/warning-kinds.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
@@ -174,7 +173,7 @@ export class IncidentState {
     const events = until === Infinity ? this.lab.events : this.lab.events.filter((one) => getEventTime(one) <= until);
     const verdict = computeVerdict(view, view.at);
     // How a healthy lab was built is no incident. The headline and the canvas show it.
-    const warnings = view.warnings.filter((warning) => !verdict.healthy || !isLayoutWarning(warning));
+    const warnings = view.warnings.filter((warning) => !verdict.healthy || !hasTrait(warning, 'layout'));
     const analysis = analyseFaults({ ...view, warnings }, events);
     const acts = listUserActs(this.#history, until);
     return { ...analysis, verdict, events, acts, faults: attributeFaults(view, analysis.faults, acts, events) };

@@ -1,8 +1,7 @@
-import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../../shared/model/node.ts';
 import { hasFailed } from '../../../../../shared/model/observed.ts';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../../../shared/model/warning.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import { getTally } from '../../../../../shared/verdict/quorum.ts';
 import { describeObservedFault } from '../../../../../shared/verdict/unobserved-headline.ts';
@@ -26,10 +25,9 @@ export class Silence {
         replicas.some((one) => one.node === node && one.impaired && hasFailed(one)),
       );
     const isAboutUnknownState = (warning: Warning) =>
-      isEffectWarning(warning) &&
+      hasTrait(warning, 'effect') &&
       view.databases.some((one) => one.id === warning.database && getTally(one).state === 'unknown');
     const hiding: Excuse = {
-      announce: (shown) => shown,
       nodes: silentNodes.filter((node) => !isMissed(node)),
       explains: (warning, isCausedByNodes) =>
         (isCausedByNodes && !wasThereBefore(warning, this.#lastHeardView)) || isAboutUnknownState(warning),
