@@ -81,7 +81,7 @@ export function buildCardRole(
   replica: Replica | undefined,
   disagreesOnLeader: boolean,
 ): CardRole {
-  const kind = replica?.kind ?? (node.state === 'running' ? 'none' : 'gone');
+  const kind = replica?.kind ?? (node.state === 'running' ? 'none' : node.state === 'unreachable' ? 'unknown' : 'gone');
   const roleLabel = replica === undefined ? replicaKindLabels[kind] : formatReplicaRole(replica, database);
   const replicationStatus = replica === undefined ? null : getReplicationStatus(replica, database);
   const isOutOfSync = replicationStatus?.state === 'outOfSync';

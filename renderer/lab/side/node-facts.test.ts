@@ -51,6 +51,12 @@ it('shows that a network is cut, and the exit code', () => {
   expect(facts.get('Container')).toBe('a-node-1');
 });
 
+it('claims nothing about a node that the engine does not describe', () => {
+  const unseen = { ...node, state: 'unreachable', services: ['other'], memoryLimitMiB: 0 } as const;
+  const facts = [...listServiceFacts(view, unseen, []), ...listContainerFacts('a', unseen).main];
+  expect(facts.filter(({ value }) => value === 'unknown').map(({ name }) => name)).toEqual(['other', 'Memory']);
+});
+
 it('says what happened to a node after its last facts', () => {
   const card = (words: string, isParticiple: boolean) =>
     ({ condition: { label: words, canFollowWas: isParticiple } }) as unknown as NodeCardModel;

@@ -52,6 +52,7 @@ export function listServiceFacts(view: LabView, node: NodeView, rows: readonly R
 }
 
 function describeServiceState(node: NodeView, rows: readonly ReplicaRow[]): string {
+  if (node.state === 'unreachable') return labWords.side.unknown;
   if (node.state !== 'running') return words.service.notRunning;
   // The product lists its services whether they run or not. Only a response proves that one does.
   const hasRespondingReplica = rows.some(({ replica }) => replica.answers && replica.kind !== 'none');
@@ -82,13 +83,14 @@ export function listContainerFacts(
   const addresses = node.addresses.map((one) => (one.connected ? one.address : factWords.cutAddress(one.address)));
   const { memoryLimitMiB, layer } = node;
   const version = formatNodeVersions(node);
+  const memoryLimit = node.state === 'unreachable' ? labWords.side.unknown : factWords.memoryLimit(memoryLimitMiB);
   return {
     main: [
       ...(version === '' ? [] : [{ name: factWords.version, value: version }]),
       ...(layer === undefined ? [] : [{ name: factWords.image, value: formatLayerName(layer), plain: true }]),
       { name: factWords.addresses, value: addresses.join(', ') || factWords.none },
       ...(node.usage === null
-        ? [{ name: factWords.memory, value: factWords.memoryLimit(memoryLimitMiB) }]
+        ? [{ name: factWords.memory, value: memoryLimit }]
         : [
             { name: factWords.memory, value: factWords.memoryUsage(node.usage.memoryMiB, memoryLimitMiB) },
             { name: factWords.cpu, value: factWords.cpuUsage(node.usage.cpuPercent) },

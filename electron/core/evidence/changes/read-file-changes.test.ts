@@ -235,5 +235,7 @@ describe.skipIf(!canRun)('the changes since the baseline', () => {
     expect(await read()).toEqual({ changes: [], gaps: [expect.stringContaining('is damaged')] });
     const { gaps } = await readFileChanges(engine, { ...node, state: 'stopped' }, {}, new AbortController().signal);
     expect(gaps).toEqual(['The files of node-1 cannot be compared while it is not running.']);
+    const unseen = await readFileChanges(engine, { ...node, state: 'unreachable' }, {}, new AbortController().signal);
+    expect(unseen.gaps).toEqual([expect.stringContaining('while the engine says nothing about it')]);
   });
 });

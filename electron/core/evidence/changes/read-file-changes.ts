@@ -31,6 +31,7 @@ export async function readFileChanges(
   options: { readonly omitsRewrites?: boolean } = {},
 ): Promise<{ readonly changes: readonly FileChange[]; readonly gaps: readonly string[] }> {
   const giveUp = (reason: string) => ({ changes: [], gaps: [`The files of ${node} cannot be compared${reason}.`] });
+  if (state === 'unreachable') return giveUp(' while the engine says nothing about it');
   if (state !== 'running') return giveUp(' while it is not running');
   const command = [...buildNodeProgramCommand('baseline'), 'compare', baselineFolder];
   const { exitCode, stdout, stderr, timedOut } = await engine.exec(id, command, { timeoutMs, signal, isPoll: true });
