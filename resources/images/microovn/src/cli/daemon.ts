@@ -9,6 +9,7 @@ import {
 } from '../api.ts';
 import { CommandError, DaemonError } from './command-error.ts';
 import { goQuote } from './go-text.ts';
+import { stretchTimeout } from '../load.ts';
 
 /** The input of a call. Parts that the endpoint does not use can be left out. */
 export type CallInput<E extends Endpoint> = Partial<ApiInput<E>> & {
@@ -64,7 +65,7 @@ export class DaemonClient {
       method,
       path,
       agent: false,
-      signal: AbortSignal.timeout(Math.ceil(timeoutSeconds * 1000)),
+      signal: AbortSignal.timeout(stretchTimeout(timeoutSeconds * 1000)),
       headers: {
         host: CONTROL_SOCKET,
         'content-length': Buffer.byteLength(payload),

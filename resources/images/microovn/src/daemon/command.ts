@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { stretchTimeout } from '../load.ts';
 
 /**
  * Runs a program in `/usr/bin` and returns its output. The wrappers that users run are bypassed, because they load
@@ -11,7 +12,7 @@ export function runSystemProgram(program: string, args: readonly string[], timeo
     execFile(
       `/usr/bin/${program}`,
       [...args],
-      { timeout: timeoutMs, killSignal: 'SIGKILL', encoding: 'utf8' },
+      { timeout: stretchTimeout(timeoutMs), killSignal: 'SIGKILL', encoding: 'utf8' },
       (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
         else reject(new Error(`${program}: ${stderr.trim() || stdout.trim() || error.message}`));

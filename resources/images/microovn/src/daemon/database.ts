@@ -11,6 +11,7 @@ import {
 } from './transaction.ts';
 import { SerialQueue } from './until.ts';
 import { writeDaemonLog } from './log.ts';
+import { stretchTimeout } from '../load.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
 /**
@@ -48,7 +49,7 @@ export class ClusterDatabase {
   /** @param listServers returns the servers to try, in order of preference. It is called for each round of a search */
   constructor(private readonly listServers: () => readonly DatabaseSource[]) {
     this.#idleWatchdog = setInterval(() => {
-      if (this.#session !== null && this.#session.idleMs > IDLE_TIMEOUT_MS) this.#session.close();
+      if (this.#session !== null && this.#session.idleMs > stretchTimeout(IDLE_TIMEOUT_MS)) this.#session.close();
     }, 5000);
     this.#idleWatchdog.unref();
     void this.#search();
@@ -122,7 +123,7 @@ export class ClusterDatabase {
       const timer = setTimeout(() => {
         unsubscribe();
         reject(new DaemonApiError(500, timeoutMessage));
-      }, timeoutMs);
+      }, stretchTimeout(timeoutMs));
       resolveIfFulfilled();
     });
   }

@@ -24,6 +24,7 @@ import { resetNode } from './reset.ts';
 import { decodeJoinToken, type JoinToken } from './token.ts';
 import { findCaProblem, type KeyPair } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
+import type { ClusterContents } from './cluster-contents.ts';
 
 /**
  * Formation is how a node becomes a member of a MicroOVN cluster: by a bootstrap or a join. A marker file exists
@@ -190,7 +191,12 @@ async function awaitAll(promises: readonly Promise<unknown>[]): Promise<void> {
 /** Records the planned services as running, and removes the marker of the unfinished formation. */
 async function finishFormation(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
-  const buildOperations = () => [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
+  const buildOperations = (contents: ClusterContents) => {
+    // An update of a row that the leader has removed meanwhile would succeed.
+    if (!contents.members.some((other) => other.name === name))
+      throw new Error('the cluster has given up waiting for this node');
+    return [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
+  };
   await member.database.transactOnContents(buildOperations, FORMATION_TIMEOUT_MS);
   rmSync(member.paths.formationMarkerFile);
   writeDaemonLog('formation: done');

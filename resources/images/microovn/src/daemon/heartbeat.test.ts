@@ -1,8 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Heartbeat } from './heartbeat.ts';
 import type { LocalMember } from './local-member.ts';
+import { deleteMember } from './operations.ts';
 
 vi.mock('./log.ts');
+vi.mock('../load.ts', () => ({ stretchTimeout: (timeoutMs: number) => timeoutMs }));
 beforeEach(() => {
   vi.useFakeTimers();
   return () => vi.useRealTimers();
@@ -39,4 +42,27 @@ it.for([
   expect(kickMember).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(4000);
   expect(kickMember.mock.calls).toEqual([['c:6443']]);
+});
+
+it.for([
+  ['keeps a silent node whose join has succeeded', [], 0, false],
+  ['keeps a joining node that has responded lately', ['central'], 100_000, false],
+  ['removes a node that fell silent during its join', ['central'], 0, true],
+] as const)('%s', async ([, plannedServices, lastHeartbeat, isRemoved]) => {
+  vi.setSystemTime(120_000);
+  const leader = { name: 'a', address: 'a:6443', role: 'voter', assignedRole: 'voter' };
+  const times = { joinedAtMs: 0, startedAtMs: 1, lastHeartbeat };
+  const contents = { members: [leader, { name: 'b', role: 'PENDING', assignedRole: null, plannedServices, ...times }] };
+  const operations: unknown[] = [];
+  const transactOnContents = async (build: (current: unknown) => unknown[]) => void operations.push(...build(contents));
+  const heartbeat = new Heartbeat({
+    identity: { name: 'a' },
+    database: { isLeader: true, contents, onChange: () => {}, transactOnContents },
+    server: { listRaftAddresses: async () => [] },
+    isResponsive: async ({ name }: { name: string }) => name === 'a',
+  } as unknown as LocalMember);
+  onTestFinished(() => heartbeat.stop());
+  await vi.advanceTimersByTimeAsync(10_500);
+  expect(operations).not.toEqual([]);
+  expect(operations.some((operation) => isDeepStrictEqual(operation, deleteMember('b')))).toBe(isRemoved);
 });

@@ -6,6 +6,7 @@ import { describeThrownValue } from './refusal.ts';
 import { type AssignedMemberRole, assignRoles, type RoleCandidate } from './roles.ts';
 import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
 import { writeDaemonLog } from './log.ts';
+import { stretchTimeout } from '../load.ts';
 
 const INTERVAL_MS = 10_000;
 const PROBE_TIMEOUT_MS = 2000;
@@ -13,7 +14,7 @@ const PROBE_TIMEOUT_MS = 2000;
 const RETRY_DELAY_MS = 1000;
 /** A member counts as offline after missing this many rounds in a row. A node restarts in less than two rounds. */
 const MAX_MISSED_ROUNDS = 2;
-/** A new member that never responds is removed after this time. */
+/** A node that has not finished its join, and does not respond, is removed after this time. */
 const PENDING_TIMEOUT_MS = 60_000;
 
 /**
@@ -144,7 +145,7 @@ export class Heartbeat {
 
   /**
    * Returns the database operations that record the result of a round: the heartbeat times and the new assignments.
-   * They also delete expired join tokens, and new members that never responded.
+   * They also delete expired join tokens, and nodes that fell silent during their join.
    */
   #planUpdates(
     contents: ClusterContents,
@@ -154,8 +155,12 @@ export class Heartbeat {
     const now = Date.now();
     const assignments = this.#computeAssignments(contents, respondingNames);
     const updates = contents.members.flatMap((member) => {
+      // The role stays `PENDING` beyond the end of the join, until the member has responded and taken its assignment.
+      const isJoining = member.role === 'PENDING' && (member.plannedServices.length > 0 || member.startedAtMs === 0);
       const hasJoinTimedOut =
-        member.role === 'PENDING' && !respondingNames.has(member.name) && member.joinedAtMs < now - PENDING_TIMEOUT_MS;
+        isJoining &&
+        !respondingNames.has(member.name) &&
+        Math.max(member.joinedAtMs, member.lastHeartbeat) < now - stretchTimeout(PENDING_TIMEOUT_MS);
       if (hasJoinTimedOut) return [deleteMember(member.name)];
       const assignment = assignments.get(member.name);
       const changedColumns: { [column: string]: string | number } = {};

@@ -220,7 +220,7 @@ export class OvnServices {
     const addBridgeCommand = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
     const args = ['set', 'Open_vSwitch', '.', ...settings, ...(createsBridge ? addBridgeCommand.split(' ') : [])];
     // `--retry` is needed because the server may have created the socket without listening on it yet.
-    const options = ['--timeout=10', '--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
+    const options = ['--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
     await runSystemProgram('ovs-vsctl', [...options, '--', ...args]);
   }
 

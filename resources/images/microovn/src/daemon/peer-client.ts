@@ -3,6 +3,7 @@ import type { ApiError } from '../api.ts';
 import { extractIpAddress } from './ovn-env.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { connectPinned, type PinnedCertificates } from './streams.ts';
+import { stretchTimeout } from '../load.ts';
 
 /** A request to another member over HTTPS. */
 export interface PeerRequest {
@@ -54,7 +55,7 @@ function sendRequest(
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
       () => socket.destroy(new Error('context deadline exceeded')),
-      peerRequest.responseTimeoutMs,
+      stretchTimeout(peerRequest.responseTimeoutMs),
     );
     const body = peerRequest.body === undefined ? '' : JSON.stringify(peerRequest.body);
     const headers = { host: 'microovn', connection: 'close', 'content-length': Buffer.byteLength(body) };

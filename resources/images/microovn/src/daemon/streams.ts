@@ -2,11 +2,12 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { JsonRpcSession, type Json, type TextStream, type Timers } from '../../../../../shared/ovsdb/session.ts';
 import { computeFingerprint, type KeyPair } from './x509.ts';
+import { stretchTimeout } from '../load.ts';
 
 /** The timers that JSON-RPC sessions use, backed by `setTimeout`. */
 export const nodeTimers: Timers = {
   after(ms, run) {
-    const timer = setTimeout(run, ms);
+    const timer = setTimeout(run, stretchTimeout(ms));
     return () => clearTimeout(timer);
   },
 };
@@ -74,7 +75,10 @@ export async function connectPinned(
 
 function waitUntilConnected(socket: Socket, event: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => socket.destroy(new Error(`no connection within ${timeoutMs} ms`)), timeoutMs);
+    const timer = setTimeout(
+      () => socket.destroy(new Error(`no connection within ${timeoutMs} ms`)),
+      stretchTimeout(timeoutMs),
+    );
     socket.once('close', () => reject(new Error('connection closed')));
     socket.once('error', reject);
     socket.once(event, () => {
