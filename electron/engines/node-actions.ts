@@ -1,7 +1,7 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { quoteRemedy } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
-import { createNoSuchNodeError } from '../lib/unknown-errors.ts';
+import { createNoSuchNodeError, createUnreachableError } from '../lib/unknown-errors.ts';
 import { stopGraceSeconds, type EngineNodes, type EngineSnapshots } from './engine.ts';
 import type { FoundResources, FoundNode } from './found-resources.ts';
 import { labelKeys } from './labels.ts';
@@ -51,7 +51,10 @@ export async function actOnLab(
 /** Like {@link actOnNode}, for a node that the caller has just looked up. */
 export async function actOnFoundNode(deps: NodeActionDependencies, node: FoundNode, action: NodeAction): Promise<void> {
   const { engine } = deps;
-  const isUp = node.state === 'running' || node.state === 'paused';
+  if (node.state === 'unreachable' && (action === 'pause' || action === 'resume'))
+    throw createUnreachableError(node.node);
+  // An unreachable node may be running, so a stop or a kill is sent to the engine.
+  const isUp = node.state === 'running' || node.state === 'paused' || node.state === 'unreachable';
   switch (action) {
     case 'stop':
       if (isUp) await engine.nodes.stop(node.id, stopGraceSeconds);

@@ -15,3 +15,12 @@ export function createNoSuchNodeError(
   const fix = `It has ${nodes.map(({ node }) => node).join(', ') || 'no nodes'}.`;
   return new LabError('input/unknown', `${lab} has no node "${name}".`, { field: 'node', fix });
 }
+
+/** The advice if Quorate has not heard from a node, which is no reason to change the node. */
+export const retryWhenIdleAdvice = 'Try again. This computer or the engine may be busy.';
+
+/** Builds the error for a node in the state `unreachable`, which may well be running. */
+export const createUnreachableError = (node: string): LabError =>
+  new LabError('engine/unreachable', `The engine does not respond about ${node}, so its state is unknown.`, {
+    fix: retryWhenIdleAdvice,
+  });

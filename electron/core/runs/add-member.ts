@@ -18,6 +18,7 @@ import { chooseJoinZone, withNodeZones } from './node-zones.ts';
 import type { JoinRequest } from '../recipes/lab.ts';
 import { hasFormedCluster } from '../recipes/by-hand.ts';
 import { pauseBeforeJoin } from './form-rest.ts';
+import { createUnreachableError } from '../../lib/unknown-errors.ts';
 
 /**
  * Reads the lab that a new node is about to join. If something blocks the join that should pass by itself, first waits
@@ -121,6 +122,7 @@ function refuseIfNeededNodeIsDown(
     const getNodeState = (name: string) => resources.nodes.find((existing) => existing.node === name)?.state;
     const node = neededNodes.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
+    if (getNodeState(node) === 'unreachable') throw createUnreachableError(node);
     const nodeExists = getNodeState(node) !== undefined;
     const remedy = { do: getNodeState(node) === 'paused' ? 'resume' : 'start', nodes: [node] } as const;
     throw new LabError(

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { LabListing } from '../engine.ts';
 import type { FoundNode } from '../found-resources.ts';
-import { createUnknownLabError, createNoSuchNodeError } from '../../lib/unknown-errors.ts';
+import { createUnknownLabError, createNoSuchNodeError, createUnreachableError } from '../../lib/unknown-errors.ts';
 
 /**
  * Works out why a command ended without an exit code, and returns the matching error. Its node may still be running,
@@ -43,6 +43,7 @@ export async function requireRunningNode(engine: LabListing, lab: string, name: 
   const node = nodes.find((candidate) => candidate.node === name);
   if (!node) throw createNoSuchNodeError(lab, name, nodes);
   if (node.state === 'running') return node;
+  if (node.state === 'unreachable') throw createUnreachableError(name);
   const fix = quoteRemedy(lab, { do: node.state === 'paused' ? 'resume' : 'start', nodes: [name] });
   throw new LabError('node/not-running', `${name} is ${node.state}.`, { fix });
 }

@@ -71,3 +71,14 @@ it.for<[string, DatabaseView, erase: string | null, leave: string | null]>([
   const view = { databases: [database] };
   expect([explainWhyNodeIsNeeded(view, 'node-2'), explainLeaveRefusal(view, 'node-2')]).toEqual([erase, leave]);
 });
+
+it('undoes no join while the new node, or the whole cluster, is unobserved', () => {
+  const unobserved = { answers: false, asking: true } as const;
+  const kept = /^node-3 is kept, because it is unknown/;
+  const lastSeenEmpty = withReplicaOverrides(cluster(['up', 'up', 'up']), {
+    'node-3': { ...noReplica, ...unobserved },
+  });
+  expect(explainWhyNodeIsNeeded(threeNodeLab([lastSeenEmpty]), 'node-3')).toMatch(kept);
+  const unseen = withReplicaOverrides(cluster(['silent', 'silent', 'silent']), { 'node-1': unobserved });
+  expect(explainLeaveRefusal(threeNodeLab([unseen]), 'node-3')).toMatch(kept);
+});

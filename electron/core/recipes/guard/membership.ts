@@ -8,6 +8,7 @@ import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { findReplica } from '../manual-promotion.ts';
 import { getQuorumAfterLeave } from '../../../../shared/verdict/resizing.ts';
 import { adviseStartingServers } from '../database-health.ts';
+import { isUnobserved } from '../../../../shared/model/observed.ts';
 
 /** Lists the databases that exist on at least one node. */
 const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
@@ -66,16 +67,18 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
  * Returns why a new node must not be erased when its join is retried or undone, or null if it may be. The node can
  * already have a vote although the join has not finished. Erasing it does not tell the cluster, so the quorum stays as
  * large as it is. The node must stay in three cases:
- * - The state of a database is unknown.
+ * - The state of a database is unknown, or the node's replica is unobserved.
  * - The node is the primary of a database without elections.
  * - A database would have no quorum without the node's vote.
  */
 export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
   for (const database of listFormedDatabases(view)) {
-    const hasNoReplica = findReplica(database, node)?.kind === 'none';
-    if (hasNoReplica) continue;
+    const replica = findReplica(database, node);
+    const isReplicaUnobserved = replica !== undefined && isUnobserved(replica);
+    if (replica?.kind === 'none' && !isReplicaUnobserved) continue;
     const { state, members: allVoters, voting: workingVoters, needed: quorumSize, leader } = getTally(database);
-    if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
+    if (state === 'unknown' || isReplicaUnobserved)
+      return `${node} is kept, because it is unknown whether ${database.short} needs it`;
     if (!hasElections(database) && leader === node)
       return `${node} is kept, because it is ${getRolePhrases(database).thePrimary} of ${database.short}`;
     const otherVoters = workingVoters.filter((voter) => voter !== node);
@@ -91,6 +94,10 @@ export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: s
  * have to reach the quorum of the smaller cluster, e.g. 2 of 3 instead of 3 of 4.
  */
 export function explainLeaveRefusal({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
+  const unobserved = databases
+    .filter(hasElections)
+    .find((one) => getTally(one).state === 'unknown' && one.replicas.some(isUnobserved));
+  if (unobserved !== undefined) return `${node} is kept, because it is unknown whether ${unobserved.short} needs it`;
   const wouldLoseQuorum = (database: DatabaseView) => {
     const tally = getTally(database);
     return tally.state !== 'unknown' && tally.members.includes(node) && !getQuorumAfterLeave(tally, node).hasQuorum;

@@ -18,6 +18,8 @@ import { buildKeepLastWritesStep } from './last-writes.ts';
 import { buildLoadRun } from './load.ts';
 import { requireDataSupport, findNodeWithAllWrites, refuseDataLoss, refuseUnwritable } from './refusals.ts';
 import { requireEarlierResult, type DataTransfer } from './transfer.ts';
+import { createNoResponseError } from '../../recipes/no-response.ts';
+import { hasFailed, isUnobserved } from '../../../../shared/model/observed.ts';
 
 /** Returns the kind and title of the run that loads the files of this transfer. */
 export const describeLoadRun = ({ inputNamesText, request: { lab, add } }: DataTransfer) =>
@@ -161,8 +163,11 @@ export async function planRestOfLoad(
       });
     const { replicas = [] } = requireView(labState).databases.find(({ id }) => id === database) ?? {};
     const hasNodeRestarted = starts !== undefined && starts.join() !== listNodeStarts(labState.resources).join();
-    const areAllServersDown =
-      replicas.length > 0 && replicas.every(({ answers, asking }) => !answers && asking !== true);
+    const areAllServersDown = replicas.length > 0 && replicas.every(hasFailed);
+    // Either choice is final, so neither is made while it depends on a server that is unobserved.
+    const unobservedNodes = replicas.filter(isUnobserved).map(({ node }) => node);
+    if (!hasNodeRestarted && unobservedNodes.length > 0 && !replicas.some(({ answers }) => answers))
+      throw createNoResponseError(labState.view, unobservedNodes, 'whether a server has run since the load');
     if (hasNodeRestarted || !areAllServersDown) {
       const leaveOut: Step = {
         kind: 'work',

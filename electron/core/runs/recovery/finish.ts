@@ -20,6 +20,9 @@ import { needsRecreation, recreateNodes, reuseVolumes } from './recreate-nodes.t
 import { refuseSecondActive } from './second-active.ts';
 import { getLabRecipe } from '../../recipes/catalogue.ts';
 import { mapCurrentZones, withNodeZones } from '../node-zones.ts';
+import { createNoResponseError, listUnobservedNodes } from '../../recipes/no-response.ts';
+import { createUnreachableError } from '../../../lib/unknown-errors.ts';
+import { isUnobserved } from '../../../../shared/model/observed.ts';
 
 /**
  * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9`
@@ -56,7 +59,7 @@ export async function planFinishSteps(
   const [resources, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = readLabRequest(lab, resources);
   const recipe = getLabRecipe(recipes, request, resources);
-  const view = hasRunningNode(resources) ? await waitForNodesToRespond(labs, lab, recipe) : null;
+  const view = await observeWholeLab(labs, lab, recipe, resources);
   // The plan of a deploy also starts the stopped servers of running nodes.
   const nodesWithAbsentServer = (view?.databases ?? []).flatMap(({ replicas }) =>
     replicas.filter(isAway).map(({ node }) => node),
@@ -127,11 +130,31 @@ export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise
   const deploySteps = recipe.planDeploy({ ...emptyLab, request, subnets, image: images.defaultImage.tag });
   const nodeSteps = deploySteps.filter(({ kind }) => kind === 'nodes');
   await assertStepsApproved(deps, nodeSteps, () => Promise.resolve(resources));
-  const view = hasRunningNode(resources) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
+  const view = await observeWholeLab(deps.labs, lab, recipe, resources);
   const hasRespondingNode = view?.nodes.some(isResponding) === true;
   const membersIfKnown = hasRespondingNode ? listClusterMemberNames(view, subnets) : null;
   // A lab without any container has no cluster, so it is known to have no members.
   await recreateNodes(deps, { ...labRemnants, members: resources.nodes.length === 0 ? [] : membersIfKnown });
+}
+
+/**
+ * Returns a view in which every node has responded or was seen to fail, or null if no node runs. A plan would take an
+ * unobserved node for one that is not set up yet.
+ * @throws LabError 'source/silent' | 'engine/unreachable'
+ */
+async function observeWholeLab(
+  labs: RunsDeps['labs'],
+  lab: string,
+  recipe: Recipe,
+  resources: FoundResources,
+): Promise<LabView | null> {
+  const unreachable = resources.nodes.find(({ state }) => state === 'unreachable');
+  if (unreachable !== undefined) throw createUnreachableError(unreachable.node);
+  if (!hasRunningNode(resources)) return null;
+  const view = await waitForNodesToRespond(labs, lab, recipe);
+  const unobservedNodes = listUnobservedNodes(view);
+  if (unobservedNodes.length > 0) throw createNoResponseError(view, unobservedNodes, 'what is left to do');
+  return view;
 }
 
 /** A node's field `answers` is an observed value, whose own `answers` says whether the node responds. */
@@ -182,7 +205,7 @@ const listUnresponsiveNodes = ({ nodes }: LabView) =>
 
 /**
  * Returns how much longer to wait for an unresponsive node. If its daemons probably listen, they get the full time to
- * respond. That is so if they need no cluster, if the first request is still outstanding (`asking`), or if they have
+ * respond. That is so if they need no cluster, if they are unobserved, or if they have
  * responded before.
  */
 function getRemainingWaitMs(
@@ -190,7 +213,7 @@ function getRemainingWaitMs(
   { respondsWithoutCluster }: Pick<Recipe, 'respondsWithoutCluster'>,
 ): number {
   const hasRespondedBefore = answers.observedAt !== null;
-  const isPresumedListening = respondsWithoutCluster === true || answers.asking === true || hasRespondedBefore;
+  const isPresumedListening = respondsWithoutCluster === true || isUnobserved(answers) || hasRespondedBefore;
   if (isPresumedListening) return responseTimeoutMs;
   // Otherwise wait only for the rest of the time in which the daemons may begin to listen.
   const now = Date.now();

@@ -21,7 +21,7 @@ import { listContainerIds, type NodeMove } from '../recovery/open-changes.ts';
 import { requireSnapshotRecord, type SnapshotRecord } from '../snapshots/record.ts';
 import { buildRetainDiskSteps, getRetainedDiskName } from '../snapshots/replaced-disks.ts';
 import { findSnapshot } from '../snapshots/snapshot-store.ts';
-import { buildWorksAgainSteps } from './works-again.ts';
+import { buildWorksAgainSteps, isFailureObserved } from './works-again.ts';
 import { readLabSecrets } from '../../steps/lab-secrets.ts';
 
 /** The labels that a node has from its saved disk. A container would keep them in place of its new disk's. */
@@ -184,6 +184,7 @@ export class NodeMover {
       ]);
     } catch (thrown) {
       const error = toWireError(thrown);
+      await this.#refuseIfUnobserved(move, error);
       if (back !== undefined) {
         const crash = await this.#describeCrash(node);
         await this.move({ node, to: back, worked, earlierSnapshot: move.snapshot }, /* mayHidePrograms */ true);
@@ -216,6 +217,19 @@ export class NodeMover {
     const { nodes, listingErrors } = await this.deps.engine.list(this.lab);
     if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join(' '));
     return nodes.find((one) => one.node === node);
+  }
+
+  /** Leaves the move open unless the node was seen not to work, so that `quorate finish` checks it again. */
+  async #refuseIfUnobserved(move: NodeMove, error: WireError): Promise<void> {
+    const view = error.code === 'engine/unreachable' ? null : (await tryRead(readLab(this.deps, this.lab)))?.view;
+    if (view != null && isFailureObserved(move, view)) return;
+    throw new LabError(
+      'source/silent',
+      `Quorate could not see whether ${move.node} works, so it has left it as it is.`,
+      {
+        detail: error.message,
+      },
+    );
   }
 
   /** Returns why a service keeps exiting, or null if none does. It never fails, since a rollback follows. */

@@ -5,6 +5,8 @@ import { describeBrokenDatabase, listWorkingDatabases } from '../../recipes/upgr
 import type { Step } from '../../steps/step.ts';
 import type { NodeMove } from '../recovery/open-changes.ts';
 import { captureSettledState, describeUnsettledState } from '../snapshots/settled.ts';
+import { listUnobservedNodes } from '../../recipes/no-response.ts';
+import { hasFailed } from '../../../../shared/model/observed.ts';
 
 /** How long a node may take to work again. A broken build keeps it out of its cluster for this long. */
 const workTimeoutMs = 60_000;
@@ -40,6 +42,19 @@ export function describeUnmetAfterMove(
     (silentProgram === undefined ? null : `${silentProgram} does not respond on ${node} yet`) ??
     describeUnsettledState(worked.settled, view)
   );
+}
+
+/**
+ * Whether the failed check of a move rests on what was observed: the node or one of its servers was seen to fail, or no
+ * node is unobserved.
+ */
+export function isFailureObserved({ node, worked }: Pick<NodeMove, 'node' | 'worked'>, view: LabView): boolean {
+  const hasServerFailed = view.databases.some((database) => {
+    const replica = findReplica(database, node);
+    return worked.databases.includes(database.id) && replica !== undefined && hasFailed(replica);
+  });
+  const hasStopped = view.nodes.some(({ name, state }) => name === node && state === 'stopped');
+  return hasServerFailed || hasStopped || listUnobservedNodes(view).length === 0;
 }
 
 /** Builds the steps that wait until a node works again after its move, and keeps working. */
