@@ -2,6 +2,7 @@ import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
 import { nodeCommand } from '../../core/recipes/commands.ts';
 import { managementNetwork, type NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { postgresServerLog } from './logs.ts';
+import { formatMainCommand } from '../../core/steps/command-line.ts';
 
 /** The lab's only network, which clients and replication share. */
 export const postgresNetworks = [managementNetwork] as const;
@@ -87,7 +88,7 @@ export const promotePostgresCommand = (node: string) => pgCtl(node, 'promote');
  * Builds the `initdb` command. `pg_rewind` needs the checksums, and group access lets root read the files. Syncing is
  * skipped: it takes most of the time on a busy disk, and only a crash of the whole machine could lose unsynced files.
  */
-export const initdbCommand = (node: string) =>
+export const initdbCommand = (node: string, folder: string) =>
   asPostgres(
     node,
     `${postgresBinFolder}/initdb`,
@@ -95,8 +96,26 @@ export const initdbCommand = (node: string) =>
     '--allow-group-access',
     '--encoding=UTF8',
     '--no-sync',
-    postgresDataFolder,
+    folder,
   );
+
+/**
+ * Builds a command that creates the data directory beside its place, and then renames it. A half-made directory would
+ * pass for a server's data, and `initdb` and `pg_basebackup` refuse one that is not empty. A user who types the command
+ * gets the plain one.
+ * @param build returns the command that fills a folder
+ */
+export function buildInPartialFolder(build: (folder: string) => NodeCommand): NodeCommand {
+  const partialFolder = `${postgresDataFolder}.partial`;
+  const plain = build(postgresDataFolder);
+  const script = `rm -rf ${partialFolder}; "$@"; mv -T ${partialFolder} ${postgresDataFolder}`;
+  const program = build(partialFolder).words.slice(asPostgres(plain.node).words.length);
+  return {
+    ...asPostgres(plain.node, 'sh', '-ec', script, 'sh', ...program),
+    formatMainLine: (values) => formatMainCommand(plain, values),
+    byHand: () => plain,
+  };
+}
 
 /**
  * Builds a `psql` command that runs SQL as the superuser.
@@ -122,7 +141,7 @@ export const buildPrimaryConninfo = ({ host, port }: PostgresServer) => `host=${
 /**
  * Builds the `pg_basebackup` command that copies the primary's data into an empty directory, configured as a standby.
  */
-export const baseBackupCommand = (node: string, { host, port }: PostgresServer, folder = postgresDataFolder) =>
+export const baseBackupCommand = (node: string, { host, port }: PostgresServer, folder: string) =>
   asPostgres(
     node,
     ...['pg_basebackup', `--host=${host}`, `--port=${port}`, '--username=replicator', `--pgdata=${folder}`],

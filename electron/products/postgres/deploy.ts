@@ -13,6 +13,7 @@ import {
   ensureClientDatabaseCommand,
   ensurePasswordFilesCommands,
   baseBackupCommand,
+  buildInPartialFolder,
   createClientDatabaseCommand,
   createRolesCommand,
   initdbCommand,
@@ -39,6 +40,7 @@ import {
 import { installConfigFilesCommands, readConfigFilesStep } from './new-standby.ts';
 import { shouldFormCluster, shellProbe } from '../../core/recipes/by-hand.ts';
 import { bootstrapOf, guided, joinOf, onlyByProbe } from '../../core/steps/guide.ts';
+import { createNoResponseError } from '../../core/recipes/no-response.ts';
 
 /** The name of the PostgreSQL role that clients log in with, and of their database. */
 export const appRoleName = 'app';
@@ -140,7 +142,7 @@ export function createStandbysStep(
           probe: nodeCommand(node, 'test', '-e', `${postgresDataFolder}/standby.signal`),
         },
         [
-          baseBackupCommand(node, locateServer(lab, primary)),
+          buildInPartialFolder((folder) => baseBackupCommand(node, locateServer(lab, primary), folder)),
           ...(adoptsSettings
             ? [
                 adaptCopiedSettingsCommand(
@@ -209,7 +211,7 @@ function setUpPrimary(lab: LabContext, node: string): readonly NodeCommand[] {
         explanation: 'Only the primary runs initdb. Each standby starts from a copy of its files.',
         probe: nodeCommand(node, 'test', '-e', `${postgresDataFolder}/PG_VERSION`),
       },
-      [initdbCommand(node)],
+      [buildInPartialFolder((folder) => initdbCommand(node, folder))],
     ),
     ...guided(
       {
@@ -289,9 +291,7 @@ function readDeploymentState(lab: LabContext, nodes: readonly string[]): Deploym
     return { primary: firstNode, nodesWithoutData, nodesWithStoppedServer: [] };
   const unresponsiveNode = nodes.find((node) => !nodesWithoutData.includes(node) && isUnresponsive(database, node));
   if (unresponsiveNode !== undefined)
-    throw new LabError('source/silent', `It is unknown whether the server of ${unresponsiveNode} runs.`, {
-      fix: `Restart ${unresponsiveNode}, then finish the lab.`,
-    });
+    throw createNoResponseError(lab.view, [unresponsiveNode], 'whether its server runs');
   const nodesWithStoppedServer = nodes.filter((node) => findReplica(database, node)?.kind === 'stopped');
   const { leaders: runningPrimaries } = getQuorum(database);
   if (runningPrimaries.length > 1)

@@ -20,14 +20,15 @@ import {
 import type { RemovalRequest } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
 import { psqlCommand, startPostgresCommand } from './commands.ts';
-import { getSlotName } from './standby-settings.ts';
+import { adaptCopiedSettingsCommand, getSlotName } from './standby-settings.ts';
 import { checkBaseBackupStep, readConfigFilesStep } from './new-standby.ts';
 
 /** Plans adding a node to a PostgreSQL lab as another standby. */
 export function planStandbyAddition(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
-  // In a retry, the node already exists. A running standby is kept as it is, and a stopped standby is only started.
+  // In a retry, the node already exists. A running standby is kept as it is, and a stopped one is not
+  // copied again. It may still have the primary's settings.
   const isNodeRunning = lab.resources.nodes.some(
     (foundNode) => foundNode.node === node && foundNode.state === 'running',
   );
@@ -35,7 +36,12 @@ export function planStandbyAddition(lab: LabContext & { readonly node: string })
   if (replica?.answers === true && replica.kind === 'standby') return [postgresHealthStep([node])];
   if (replica?.kind === 'stopped' && replica.leads === false)
     return [
-      commandsStep('start', `Start the server on ${node}`, [[startPostgresCommand(locateServer(lab, node))]]),
+      commandsStep('start', `Start the server on ${node}`, [
+        [
+          adaptCopiedSettingsCommand(locateServer(lab, node), locateServer(lab, primary)),
+          startPostgresCommand(locateServer(lab, node)),
+        ],
+      ]),
       postgresHealthStep([node]),
     ];
   return [
