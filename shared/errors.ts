@@ -38,6 +38,7 @@ export type ErrorCode =
 export type ErrorReason =
   | 'no-listener' // nobody listens on a socket
   | 'no-response' // the request has timed out
+  | 'engine-timeout' // the engine has not responded in time, which says nothing about a node
   | 'other-certificate' // the server has another certificate than the client expects
   | 'loses-data' // the guard has refused it, and `force` would accept the loss
   | 'open-password-file' // the client ignores its password, since others can read it

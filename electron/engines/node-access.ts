@@ -1,3 +1,4 @@
+import type { Deadline } from '../lib/deadline.ts';
 import type { FileTail } from '../lib/file-end.ts';
 
 /** The exit code of a program that got SIGKILL. */
@@ -17,6 +18,8 @@ export interface ExecResult {
 export interface ExecOptions {
   /** Milliseconds; the command is killed in the node at this deadline. */
   readonly timeoutMs: number;
+  /** Takes the place of `timeoutMs`, which then applies only if this process dies or gives up on the command. */
+  readonly deadline?: Deadline | undefined;
   readonly signal?: AbortSignal;
   readonly stdin?: string;
   /** Variables to set in addition to those of the node. */

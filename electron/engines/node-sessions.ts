@@ -62,6 +62,8 @@ export interface NodeProcess {
     readonly code: number | null;
     readonly outOfMemory?: true | undefined;
   }>;
+  /** For the command `timeout` under the node's agent: lets its time run out now. */
+  expire?(): void;
 }
 
 /** A command started through the engine's exec API rather than through the node's agent. */

@@ -85,7 +85,7 @@ describe('the plan of a deploy', () => {
           view: buildSamplePlanView(sampleNodeNames, ['node-2']),
         }),
       );
-    expect(plan).toThrow('node-2 does not respond, so it is unknown whether it is a member.');
+    expect(plan).toThrow('node-2 did not respond, so it is unknown whether it is a member.');
   });
 
   /** The commands of ovn-raft if the servers of some nodes do not run. */

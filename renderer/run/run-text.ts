@@ -1,6 +1,12 @@
 import { describeStoppedLoad } from '../../shared/model/data.ts';
 import { findFailedStep, findRunRefusal } from '../../shared/model/refusal.ts';
-import { hasRestoredEverything, type RunView, type StepState, type StepView } from '../../shared/model/run.ts';
+import {
+  hasRestoredEverything,
+  slowMachineNotice,
+  type RunView,
+  type StepState,
+  type StepView,
+} from '../../shared/model/run.ts';
 import { formatPreciseDuration } from '../lib/format.ts';
 import { words } from '../lib/words.ts';
 import { getRunProgress } from '../lib/progress.ts';
@@ -119,6 +125,7 @@ export function getRunNote(run: RunView, now: number, lastDurationMs: number | n
     const labState = isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled;
     return `${labState} ${words.run.totalTime(time)}.`;
   }
+  if (run.steps.some(({ isSlow }) => isSlow)) return `${words.run.timeSoFar(time)} · ${slowMachineNotice}`;
   if (run.state === 'undoing') return words.run.timeSoFar(time);
   if (run.state !== 'running') return words.run.totalTime(time);
   const lastDurationTexts =

@@ -7,6 +7,9 @@
 #   I  input     E  end of the input
 #   P  pause: do not read its output, so that the command blocks     G  read it again
 #   C  nobody needs the command any more: close its input, ignore its output
+#   T  the command is `timeout`, with more time than it should have by itself. Once nobody needs it, it gets only this many
+#      seconds from now
+#   K  let that `timeout` expire now
 #   H  the answer to the first frame
 #
 # Frames to Quorate:
@@ -27,7 +30,7 @@ $0 = 'quorate-agent';
 
 my $is_answered;
 my $is_closed;     # Quorate is gone.
-my %running;       # by id: { in, unsent, unreported, ends, O, X, status, code, kills, is_paused, is_unwanted }
+my %running;       # by id: { in, unsent, unreported, ends, O, X, status, code, kills, is_paused, is_unwanted, waiter, expires }
 my @left_open;     # output pipes that a daemon keeps open after the command that started it
 
 sub send_unless_closed {
@@ -71,7 +74,10 @@ sub run {
   if (!$waiter) {
     system_call('setsid');
     $SIG{CHLD} = 'DEFAULT';
-    my $command = fork;
+    my $command;
+    # timeout(1) takes this signal for the end of its time.
+    $SIG{ALRM} = sub { kill 'ALRM', $command if $command };
+    $command = fork;
     system_call('exit_group', 1) if !defined $command;
     report_end($to_status, $command) if $command;
     system_call('dup3', fileno $input, 0, 0);
@@ -89,7 +95,7 @@ sub run {
   }
 
   set_blocking($_, 0) for grep { defined } $to_input, $stdout, $stderr;
-  $running{$id} = { in => $to_input, unsent => '', O => $stdout, X => $stderr, status => $status, kills => $kills };
+  $running{$id} = { in => $to_input, unsent => '', O => $stdout, X => $stderr, status => $status, kills => $kills, waiter => $waiter };
 }
 
 # Waits for one command and writes its exit code. This is a process of its own, because the main loop could miss a signal that
@@ -161,6 +167,12 @@ sub finish {
   delete $running{$id};
 }
 
+sub expire {
+  my ($command) = @_;
+  delete $command->{expires};
+  kill 'ALRM', $command->{waiter} unless defined $command->{code};
+}
+
 sub handle_frame {
   my ($type, $id, $bytes) = @_;
   return run($id, $bytes) if $type eq 'R';
@@ -170,6 +182,8 @@ sub handle_frame {
   elsif ($type eq 'E') { $command->{ends} = 1 }
   elsif ($type eq 'P') { $command->{is_paused} = 1 }
   elsif ($type eq 'G') { $command->{is_paused} = 0 }
+  elsif ($type eq 'T') { $command->{expires} = time + $bytes }
+  elsif ($type eq 'K') { expire($command) }
   elsif ($type eq 'C') { @$command{ 'is_unwanted', 'ends', 'is_paused' } = (1, 1, 0) }
   forward_input($id);
 }
@@ -190,6 +204,10 @@ while (1) {
   my $wait = $is_answered ? undef : 1;
   vec($readable, fileno $_, 1) = 1 for @left_open, $is_closed ? () : \*STDIN;
   for my $command (values %running) {
+    if ($command->{is_unwanted} && $command->{expires}) {
+      $wait //= 1;
+      expire($command) if time > $command->{expires};
+    }
     if (!$command->{is_paused}) {
       vec($readable, fileno $_, 1) = 1 for grep { defined } @$command{ 'O', 'X' };
       $wait = 0 if defined $command->{code};

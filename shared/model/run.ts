@@ -49,8 +49,13 @@ export interface StepView {
   readonly note: string;
   /** Set if `note` is what the step found out, e.g. which node took over a role. */
   readonly hasResult?: true;
+  /** Set while the machine is so slow that the step gets more time. `note` then begins by saying so. */
+  readonly isSlow?: true;
   readonly error?: WireError;
 }
+
+/** What the app and the command line say while a step `isSlow`. */
+export const slowMachineNotice = 'This computer or the engine is slow, so Quorate waits longer.';
 
 export type RunKind =
   | 'deploy'

@@ -6,6 +6,7 @@ import {
   type RunKind,
   type RunView,
   type StepView,
+  slowMachineNotice,
 } from '../../../shared/model/run.ts';
 import { printNote, type CliContext } from '../cli.ts';
 import { formatJsonOutput } from '../json/outputs.ts';
@@ -142,6 +143,7 @@ type Reporter = (run: RunView, failureCause: WireError | undefined) => void;
 /** Creates a reporter that prints a line for each finished step. On a terminal, it also shows the current step. */
 function createProgressReporter(cli: CliContext): Reporter {
   const reportedStates = new Map<string, StepView['state']>();
+  let hasReportedSlowness = false;
   return (run) => {
     setStatusLine(cli.stderr, '');
     for (const [index, step] of run.steps.entries()) {
@@ -150,6 +152,11 @@ function createProgressReporter(cli: CliContext): Reporter {
       for (const line of formatStep(step, formatStepPosition(run, index))) printNote(cli, line);
       // A run that adds steps can go on after a failure, so its own error may never tell this reason.
       if (run.addsSteps && step.state === 'failed' && step.error) printNote(cli, `    ${step.error.message}`);
+    }
+    // The current step and its note are only shown on a terminal.
+    if (!hasReportedSlowness && run.steps.some(({ isSlow }) => isSlow)) {
+      hasReportedSlowness = true;
+      printNote(cli, slowMachineNotice);
     }
     const runningIndex = run.steps.findIndex((step) => step.state === 'running');
     const runningStep = run.steps[runningIndex];

@@ -1,11 +1,14 @@
 import { fromWireError, LabError, type WireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { Deadline } from '../../lib/deadline.ts';
 import type { LabWatch } from './lab-watch.ts';
 import type { LabWatcher } from './lab-watcher.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 
 export interface WaitOptions {
   readonly timeoutMs: number;
+  /** Takes the place of `timeoutMs`. */
+  readonly deadline?: Deadline | undefined;
   readonly signal: AbortSignal;
   readonly onUnmet?: (unmetReason: string) => void;
 }
@@ -71,7 +74,7 @@ export function waitForView(
   subscribe: (watcher: LabWatcher) => () => void,
   options: WaitOptions & { readonly unmet: (view: LabView) => string | null },
 ): Promise<void> {
-  const { timeoutMs, signal, onUnmet, unmet } = options;
+  const { timeoutMs, deadline, signal, onUnmet, unmet } = options;
   return new Promise((resolve, reject) => {
     let lastUnmetReason = 'no response yet';
     let unsubscribe = () => {};
@@ -83,10 +86,11 @@ export function waitForView(
       if (error === null) resolve();
       else reject(error);
     };
-    const timer = setTimeout(
-      () => finish(new LabError('step/timeout', `Timed out after ${timeoutMs / 1000} s: ${lastUnmetReason}`)),
-      timeoutMs,
-    );
+    const startedAt = Date.now();
+    const timeOut = (ms: number) =>
+      finish(new LabError('step/timeout', `Timed out after ${ms / 1000} s: ${lastUnmetReason}`));
+    const timer = deadline === undefined ? setTimeout(timeOut, timeoutMs, timeoutMs) : undefined;
+    void deadline?.expired.then(() => timeOut(Math.round((Date.now() - startedAt) / 1000) * 1000));
     const onAbort = () => finish(new LabError('cancelled', 'Cancelled.'));
     signal.addEventListener('abort', onAbort, { once: true });
     if (signal.aborted) {

@@ -3,6 +3,9 @@ import type { NodeCommand, Step, StepOf, CommandArgument } from '../steps/step.t
 /** Builds a command to run in a node, e.g. `on('node-1', 'ovn-nbctl', 'show')`. */
 export const nodeCommand = (node: string, ...argv: readonly CommandArgument[]): NodeCommand => ({ node, words: argv });
 
+/** Marks a command that gives up after a time of its own, and is always safe to repeat. */
+export const withOwnTimeout = (command: NodeCommand): NodeCommand => ({ ...command, isOwnTimeout: () => true });
+
 /**
  * Builds a step that runs commands, with a timeout of one minute unless `options` sets another. The chains run in
  * parallel, and the commands of a chain in sequence. Empty chains are left out.

@@ -47,8 +47,11 @@ export function buildCommandError(
     (result.timedOut ? null : plannedCommand.explainFailure?.(detail));
   const fix = explanation?.fix ?? adviseUnmasking(detail, node);
   const options = { detail, ...(fix === undefined ? {} : { fix }) };
-  // Leave out the here-document of a command with stdin.
-  const displayLine = plannedCommand.stdin === undefined ? record.line : record.line.split(' <<')[0];
+  // Leave out the here-document of a command with stdin, and the plumbing around any other.
+  const displayLine =
+    plannedCommand.stdin === undefined
+      ? (plannedCommand.formatMainLine?.(new Map()) ?? record.line)
+      : record.line.split(' <<')[0];
   if (result.outOfMemory) return createOutOfMemoryError(`\`${displayLine}\``, { node }, result.exitCode, detail);
   if (result.timedOut) {
     const seconds = Math.round(step.timeout / 1000);

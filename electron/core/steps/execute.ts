@@ -9,6 +9,7 @@ import { createLostSecretsError, listUsedSecrets, readLabSecrets } from './lab-s
 import { readLabelledRequest, readLabelledSecrets } from './labelled-request.ts';
 import { watchForMisfit } from './misfit-watch.ts';
 import { runStep } from './run-step.ts';
+import { StarvationMeter } from './starvation-meter.ts';
 import type { Step } from './step.ts';
 import { doesCommandSucceed, undoStep } from './undo-step.ts';
 import { listMissingSecrets } from '../../../shared/model/secret-markers.ts';
@@ -242,13 +243,15 @@ async function openExecution(
   await loadLabSecrets(record, deps, resources, options.steps ?? []);
   // The calls for all nodes listen to this signal, and Node.js warns about more than ten listeners.
   setMaxListeners(Infinity, options.signal);
+  const engineIdsByNode = new Map(resources.nodes.map((node) => [node.node, node.id]));
   return {
     ...deps,
     lab: record.lab,
     record,
     signal: options.signal,
     notifyChange: options.onChange,
-    engineIdsByNode: new Map(resources.nodes.map((node) => [node.node, node.id])),
+    engineIdsByNode,
+    starvation: new StarvationMeter(deps.engine, () => [...engineIdsByNode.values()]),
     networkNames: new Set(resources.networks.map((network) => network.name)),
     runningNodes: new Set(resources.nodes.filter((node) => node.state === 'running').map((node) => node.node)),
     pendingNodeStarts: new Map(),

@@ -5,6 +5,7 @@ import type { CommandView, StepState, StepView } from '../../../shared/model/run
 import type { EngineCommandLines } from '../../engines/traits.ts';
 import { listPlannedObjects, readLabelledSecrets } from './labelled-request.ts';
 import { abridgeStep, listLedgerCommands, type LedgerCommand } from './ledger.ts';
+import type { Deadline } from '../../lib/deadline.ts';
 import { SecretMasker } from './secrets.ts';
 import type { Step, NodeCommand } from './step.ts';
 import { formatMainCommand } from './command-line.ts';
@@ -46,6 +47,8 @@ export interface StepRecord {
   endedAt: Millis | null;
   commands: CommandRecord[];
   note: string;
+  /** The deadlines of its commands and waits that a slow machine is postponing. */
+  readonly slowWaits: Set<Deadline>;
   error: WireError | null;
   /** The names of the containers or networks that this step asked the engine to create. An undo removes them. */
   createdResourceNames: string[];
@@ -127,7 +130,8 @@ export class ExecutionRecord {
       startedAt: record.startedAt,
       endedAt: record.endedAt,
       commands: record.commands.map((command) => this.#buildCommandView(command)),
-      note: this.secrets.mask(record.note),
+      note: this.secrets.mask(formatNote(record)),
+      ...(record.slowWaits.size > 0 && { isSlow: true as const }),
       ...(isNoteTheResult(record) ? { hasResult: true as const } : {}),
       ...(record.error === null ? {} : { error: this.maskError(record.error) }),
     }));
@@ -162,6 +166,7 @@ export class ExecutionRecord {
       endedAt: null,
       commands,
       note: step.note ?? '',
+      slowWaits: new Set(),
       error: null,
       createdResourceNames: [],
       isUndone: false,
@@ -222,6 +227,9 @@ export function markEnded(record: { state: StepState; endedAt: Millis | null }, 
 export function appendCommandOutput(command: CommandRecord, text: string): void {
   command.output = (command.output + text).slice(-maxOutputChars);
 }
+
+const formatNote = ({ note, slowWaits }: StepRecord): string =>
+  [slowWaits.size > 0 ? 'the machine is slow' : '', note].filter((part) => part !== '').join(' · ');
 
 /**
  * Whether the step's note is its result. That is so for a finished procedure, and for a finished wait that has a

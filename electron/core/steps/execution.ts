@@ -1,9 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
+import type { Deadline } from '../../lib/deadline.ts';
 import type { Deferred } from '../../lib/deferred.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { ExecutionRecord } from './execution-record.ts';
+import type { StarvationMeter } from './starvation-meter.ts';
 
 /** The backend services needed to execute steps. */
 export interface ExecutionDeps {
@@ -15,7 +17,12 @@ export interface ExecutionDeps {
     waitFor(
       lab: string,
       unmet: (view: LabView) => string | null,
-      options: { timeoutMs: number; signal: AbortSignal; onUnmet?: (reason: string) => void },
+      options: {
+        timeoutMs: number;
+        deadline?: Deadline | undefined;
+        signal: AbortSignal;
+        onUnmet?: (reason: string) => void;
+      },
     ): Promise<void>;
     /** Returns the lab's current warnings, including those about nodes that are not set up yet. */
     listProductWarnings?(lab: string): Promise<readonly Warning[]>;
@@ -37,6 +44,7 @@ export interface ExecutionContext extends ExecutionDeps {
   /** The engine's names of the existing networks. */
   readonly networkNames: Set<string>;
   readonly runningNodes: Set<string>;
+  readonly starvation: StarvationMeter;
   /**
    * By node name, the nodes that the previous step is still starting. Each entry resolves to whether its node was
    * started.

@@ -4,6 +4,7 @@ import type { CommandRecord, StepRecord } from './execution-record.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
+import { requestPatiently } from './patience.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, trackCommand } from './track.ts';
 import { writeLabSecrets } from './lab-secrets.ts';
@@ -46,7 +47,9 @@ export async function runNodesStep(
 
   const startNodesWhere = (isSelected: (spec: NodeSpec) => boolean) =>
     waitForAll(
-      nodes.flatMap((spec, index) => (isSelected(spec) ? [startNode(spec, startCommands[index], execution)] : [])),
+      nodes.flatMap((spec, index) =>
+        isSelected(spec) ? [startNode(spec, record, startCommands[index], execution)] : [],
+      ),
     );
   execution.signal.throwIfAborted();
   await startNodesWhere(({ node }) => node === step.nodeToStartFirst);
@@ -93,6 +96,7 @@ export async function storeLabSecrets(
 /** Starts a node, unless it is running, or is restored from a snapshot in which it was not running. */
 async function startNode(
   spec: NodeSpec,
+  record: StepRecord,
   command: CommandRecord | undefined,
   execution: ExecutionContext,
 ): Promise<void> {
@@ -100,12 +104,15 @@ async function startNode(
   // A container gets the secrets first, so that `quorate finish` finds them in any node that has run. A virtual machine
   // must run to get files.
   const isMachine = usesVirtualMachines(readLabelledRequest([spec]));
-  if (!isMachine) await storeLabSecrets(spec, execution);
+  const storeSecrets = () => requestPatiently(execution, record, () => storeLabSecrets(spec, execution));
+  const start = () =>
+    requestPatiently(execution, record, () => execution.engine.nodes.start(getNodeId(execution, node)));
+  if (!isMachine) await storeSecrets();
   const staysStopped = labels[labelKeys.staysStopped] !== undefined;
   if (execution.runningNodes.has(node) || staysStopped) await skipCommand(command);
-  else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
+  else await trackCommand(command, execution, start);
   if (staysStopped) return;
-  if (isMachine) await storeLabSecrets(spec, execution);
+  if (isMachine) await storeSecrets();
   execution.runningNodes.add(node);
   // The next step may have begun already. Release its commands that are waiting for this node.
   execution.pendingNodeStarts.get(node)?.resolve(true);

@@ -18,6 +18,7 @@ import { resolveCommandInput } from './command-input.ts';
 import { formatCommandLine } from './command-line.ts';
 import { resolveArguments, type NodeCommand, type RetryGuard, type StepOf } from './step.ts';
 import { runUndoCommands } from './undo-step.ts';
+import { execPatiently, waitPatiently, withPatience } from './patience.ts';
 import { fillCommand } from './lab-secrets.ts';
 
 type CommandsStep = StepOf<'commands'>;
@@ -26,6 +27,7 @@ type CommandsStep = StepOf<'commands'>;
 interface ChainEntry {
   readonly nodeCommand: NodeCommand;
   readonly commandRecord: CommandRecord;
+  readonly slowRepeatCount?: number;
 }
 
 /**
@@ -93,17 +95,21 @@ async function runEntries(
 ): Promise<void> {
   for (const group of groupIntoExecs(entries, step)) {
     execution.signal.throwIfAborted();
-    await runGroup(step, group, execution).catch((error: unknown) =>
+    await runGroup(step, stepRecord, group, execution).catch((error: unknown) =>
       retryFailedCommand(step, stepRecord, group, execution, { error, canRetry }),
     );
   }
 }
+
+/** How often a command is repeated that has given up by itself on a slow machine. */
+const maxSlowRepeats = 3;
 
 /** The delay between two attempts of a command that is temporarily refused. */
 const refusalRetryDelayMs = 500;
 
 /**
  * Retries a failed command, then runs the rest of its group. The step decides how:
+ * - A command with `isOwnTimeout` is repeated if the machine was too slow for it.
  * - If its `isTemporaryRefusal` hook recognises a temporary refusal, the command is repeated until it is accepted.
  * - Otherwise its `prepareRetry` hook can return commands that prepare a single second attempt.
  *
@@ -121,6 +127,14 @@ async function retryFailedCommand(
   const failedIndex = group.findIndex(({ commandRecord }) => commandRecord.state === 'failed');
   const failedEntry = group[failedIndex];
   if (failedEntry === undefined || !(error instanceof LabError)) throw error;
+  const { nodeCommand, commandRecord, slowRepeatCount = 0 } = failedEntry;
+  const hasGivenUp = error.code !== 'command/timeout' && nodeCommand.isOwnTimeout?.(commandRecord.output) === true;
+  if (hasGivenUp && execution.starvation.isSlow && slowRepeatCount < maxSlowRepeats) {
+    commandRecord.output = '';
+    commandRecord.exitCode = null;
+    const entries = [{ ...failedEntry, slowRepeatCount: slowRepeatCount + 1 }, ...group.slice(failedIndex + 1)];
+    return runEntries(step, stepRecord, entries, execution, { canRetry });
+  }
   if (step.isTemporaryRefusal?.(failedEntry.commandRecord.output) === true) {
     await retryWhileRefused(step, stepRecord, failedEntry, execution, error);
     return runEntries(step, stepRecord, group.slice(failedIndex + 1), execution, { canRetry });
@@ -133,7 +147,7 @@ async function retryFailedCommand(
   // A command can report failure, e.g. after a timeout, and still take effect. The guard checks the lab for that.
   const { retryGuard } = step;
   const remainingEntries = group.slice(failedIndex + 1);
-  if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, step.timeout, error, execution))) {
+  if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, stepRecord, step.timeout, error, execution))) {
     stepRecord.note = 'The command did not report success, but it has had its effect.';
     return runEntries(step, stepRecord, remainingEntries, execution, { canRetry: false });
   }
@@ -165,9 +179,10 @@ async function retryFailedCommand(
  */
 async function waitForLateSuccess(
   guard: RetryGuard,
+  stepRecord: StepRecord,
   timeoutMs: number,
   failure: LabError,
-  { labs, lab, signal }: ExecutionContext,
+  execution: ExecutionContext,
 ): Promise<boolean> {
   let hasSucceeded = false;
   const unmet: RetryGuard['unmet'] = (view) => {
@@ -175,7 +190,7 @@ async function waitForLateSuccess(
     return hasSucceeded ? null : guard.unmet(view);
   };
   try {
-    await labs.waitFor(lab, unmet, { timeoutMs, signal });
+    await waitPatiently(execution, stepRecord, unmet, { timeoutMs });
     return hasSucceeded;
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
@@ -198,25 +213,27 @@ async function retryWhileRefused(
   execution: ExecutionContext,
   refusal: LabError,
 ): Promise<void> {
-  const deadlineAt = Date.now() + step.timeout;
   const entry = createChainEntry(nodeCommand, execution);
   stepRecord.commands.splice(stepRecord.commands.indexOf(commandRecord) + 1, 0, entry.commandRecord);
   const note = `${refusal.message} Trying again until it is accepted.`;
   stepRecord.note = note;
-  for (;;) {
-    execution.notifyChange();
-    await pause(refusalRetryDelayMs, undefined, { signal: execution.signal });
-    entry.commandRecord.output = '';
-    entry.commandRecord.exitCode = null;
-    try {
-      await runGroup(step, [entry], execution);
-      // Restore the step's own note, unless another chain has changed the note meanwhile.
-      if (stepRecord.note === note) stepRecord.note = step.note ?? '';
-      return;
-    } catch (error) {
-      if (step.isTemporaryRefusal?.(entry.commandRecord.output) !== true || Date.now() >= deadlineAt) throw error;
+  await withPatience(execution, stepRecord, step.timeout, async (deadline) => {
+    const deadlineAt = Date.now() + step.timeout;
+    for (;;) {
+      execution.notifyChange();
+      await pause(refusalRetryDelayMs, undefined, { signal: execution.signal });
+      entry.commandRecord.output = '';
+      entry.commandRecord.exitCode = null;
+      try {
+        return await runGroup(step, stepRecord, [entry], execution);
+      } catch (error) {
+        const isOverdue = deadline?.hasExpired ?? Date.now() >= deadlineAt;
+        if (step.isTemporaryRefusal?.(entry.commandRecord.output) !== true || isOverdue) throw error;
+      }
     }
-  }
+  });
+  // Restore the step's own note, unless another chain has changed the note meanwhile.
+  if (stepRecord.note === note) stepRecord.note = step.note ?? '';
 }
 
 function createChainEntry(nodeCommand: NodeCommand, { record: executionRecord }: ExecutionContext): ChainEntry {
@@ -263,7 +280,12 @@ const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefi
  *   secret.
  * - Several commands run through a script that prints markers around each, which `ChainOutputParser` reads.
  */
-async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
+async function runGroup(
+  step: CommandsStep,
+  stepRecord: StepRecord,
+  group: readonly ChainEntry[],
+  execution: ExecutionContext,
+): Promise<void> {
   const { capturedOutputs, labSecrets } = execution.record;
   const argvs = group.map(({ nodeCommand, commandRecord }) => {
     commandRecord.line = formatCommandLine(nodeCommand, capturedOutputs);
@@ -296,7 +318,9 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
   markStarted(commandRecord);
   execution.notifyChange();
   try {
-    const result = await execution.engine.exec(
+    const result = await execPatiently(
+      execution,
+      stepRecord,
       getNodeId(execution, nodeCommand.node),
       isSingleCommand ? firstArgv : buildChainArgv(argvs, stdinIndex),
       {

@@ -18,6 +18,7 @@ import {
   type NodeCommandResult,
   type StepOf,
 } from './step.ts';
+import { execPatiently } from './patience.ts';
 import { fillCommand } from './lab-secrets.ts';
 
 /**
@@ -53,7 +54,8 @@ export async function runProcedure(
     markStarted(commandRecord);
     execution.notifyChange();
     try {
-      const result = await execution.engine.exec(getNodeId(execution, node), resolveArguments(words, capturedOutputs), {
+      const argv = resolveArguments(words, capturedOutputs);
+      const result = await execPatiently(execution, stepRecord, getNodeId(execution, node), argv, {
         timeoutMs: step.timeout,
         signal: execution.signal,
         ...resolveCommandInput(filled, capturedOutputs),

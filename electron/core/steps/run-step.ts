@@ -13,6 +13,7 @@ import {
 } from './execution-record.ts';
 import { runNetworksStep } from './make-networks.ts';
 import { runNodesStep } from './make-nodes.ts';
+import { requestPatiently, waitPatiently } from './patience.ts';
 import { runChains } from './run-chains.ts';
 import { runProcedure } from './run-procedure.ts';
 import type { EngineCallRecorder, StepOf } from './step.ts';
@@ -40,7 +41,7 @@ export async function runStep(stepRecord: StepRecord, execution: ExecutionContex
     case 'procedure':
       return runProcedure(step, stepRecord, execution);
     case 'copy':
-      return copyFiles(step, stepRecord, execution);
+      return requestPatiently(execution, stepRecord, () => copyFiles(step, stepRecord, execution));
     case 'wait':
       return runWaitStep(step, stepRecord, execution);
     case 'power-cut':
@@ -113,9 +114,8 @@ async function runWaitStep(step: StepOf<'wait'>, stepRecord: StepRecord, executi
       execution.record.capturedOutputs.set(name, value);
     return null;
   };
-  await execution.labs.waitFor(execution.lab, unmet, {
+  await waitPatiently(execution, stepRecord, unmet, {
     timeoutMs: step.timeout,
-    signal: execution.signal,
     onUnmet: (reason) => {
       stepRecord.note = reason;
       execution.notifyChange();

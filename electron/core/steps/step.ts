@@ -65,6 +65,11 @@ export interface NodeCommand {
    * it is zero.
    */
   readonly expectsFailure?: true;
+  /**
+   * For a command that gives up after a time of its own: whether it may have done so with this output, and is safe to
+   * repeat. It then runs again if the machine is slow.
+   */
+  readonly isOwnTimeout?: (output: string) => boolean;
   /** Explains a failure of this command, from its output, unless its step does. Not called for a timeout. */
   readonly explainFailure?: (output: string) => FailureExplanation | null;
   /** The step of the product's guide that the command belongs to. Missing for Quorate's plumbing. */
@@ -170,7 +175,7 @@ interface StepBase {
    * step's commands run on that node.
    */
   readonly node?: string;
-  /** The timeout of the whole step, in milliseconds. */
+  /** The timeout of the whole step, in milliseconds. `patience.ts` extends it for commands and waits. */
   readonly timeout: number;
   /**
    * A remark shown next to the title until the step reports something itself, e.g. the form of the command in older

@@ -8,6 +8,7 @@ import type { StepRecord } from './execution-record.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
 import { resolveArguments, type NodeCommand, type StepOf } from './step.ts';
 import { fillCommand } from './lab-secrets.ts';
+import { execPatiently, waitPatiently } from './patience.ts';
 import { storeLabSecrets } from './make-nodes.ts';
 
 /** The timeout of one undo command, before the engine's timeout factor is applied. */
@@ -84,9 +85,10 @@ async function removeCreatedNodes(
  * Waits until the step's `undoGuard`, if it has one, finds that the undo would do no harm.
  * @throws LabError on a timeout
  */
-async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: ExecutionContext): Promise<void> {
-  const { labs, lab, signal } = execution;
-  if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeoutMs: getUndoTimeoutMs(execution), signal });
+async function waitForUndoGuard(stepRecord: StepRecord, execution: ExecutionContext): Promise<void> {
+  const { undoGuard } = stepRecord.step;
+  if (undoGuard !== undefined)
+    await waitPatiently(execution, stepRecord, undoGuard, { timeoutMs: getUndoTimeoutMs(execution) });
 }
 
 /**
@@ -160,7 +162,7 @@ export async function runUndoCommands(
       timeoutMs: getUndoTimeoutMs(execution),
       ...resolveCommandInput(filled, execution.record.capturedOutputs),
     };
-    const result = await execution.engine.exec(id, argv, options).catch((error: unknown) => {
+    const result = await execPatiently(execution, stepRecord, id, argv, options).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
       // This node is not running. Carry on with the commands for the other nodes.
       failures.push(error.message);

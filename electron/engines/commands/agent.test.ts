@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { startLocally, type LocalProgram } from '../../../test/fakes/engines/local-program.ts';
 import { StreamDemultiplexer } from './demux.ts';
@@ -127,3 +128,23 @@ test('drops the input of a command that has closed it', async () => {
   process.kill(Number(frame.subarray(8).toString()));
   expect((await ended).code).toBe(143);
 });
+
+test('lets the time of `timeout` run out on request, so that the command can still report', async () => {
+  const argv = ['timeout', '600', 'sh', '-c', 'trap "echo ended; exit" TERM; echo started; sleep 600 & wait'];
+  const started = agent.start({ argv, environment: {}, readsStdin: false });
+  let printed = '';
+  started.stream.on('data', (chunk: Buffer) => (printed += chunk.toString()));
+  await once(started.stream, 'data');
+  started.expire?.();
+  await once(started.stream, 'close');
+  expect([(await started.readExitStatus()).code, printed.includes('ended')]).toEqual([124, true]);
+});
+
+test('gives a command only its plain timeout once Quorate is gone', async () => {
+  const argv = ['timeout', '600', 'sh', '-c', 'echo started; sleep 600'];
+  const { stream } = agent.start({ argv, environment: {}, readsStdin: false, unattendedTimeoutMs: 1 });
+  await once(stream, 'data');
+  agent.close();
+  // The agent outlives its commands.
+  expect(await Promise.race([local.exited.then(() => 'exited'), pause(20_000, 'runs', { ref: false })])).toBe('exited');
+}, 30_000);

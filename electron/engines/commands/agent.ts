@@ -9,6 +9,8 @@ export interface AgentCommand {
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly readsStdin: boolean;
+  /** For the command `timeout`: the time after which it expires early if nobody waits for it any more. */
+  readonly unattendedTimeoutMs?: number | undefined;
 }
 
 /**
@@ -20,6 +22,8 @@ const helloTimeoutMs = 10_000;
 const frameTypes = {
   hello: 'H',
   run: 'R',
+  unattendedTimeout: 'T',
+  expire: 'K',
   stdout: 'O',
   stderr: 'X',
   inputAcknowledged: 'A',
@@ -95,7 +99,7 @@ export class NodeAgent {
   }
 
   /** Starts a command. If the agent has exited, the command ends at once without an exit code. */
-  start({ argv, environment, readsStdin }: AgentCommand): Omit<NodeProcess, 'execTag'> {
+  start({ argv, environment, readsStdin, unattendedTimeoutMs }: AgentCommand): Omit<NodeProcess, 'execTag'> {
     const id = this.#nextId++;
     const stream = new AgentStream((type, bytes) => this.#send(type, id, bytes));
     const command: RunningCommand = { stream, exitCode: null };
@@ -105,8 +109,11 @@ export class NodeAgent {
     const fields = [readsStdin ? '1' : '0', String(variables.length), ...variables, ...argv];
     // The payload is the fields, each terminated by a NUL byte.
     this.#send(frameTypes.run, id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
+    if (unattendedTimeoutMs !== undefined)
+      this.#send(frameTypes.unattendedTimeout, id, Buffer.from(String(unattendedTimeoutMs / 1000)));
     return {
       stream,
+      expire: () => this.#send(frameTypes.expire, id),
       readExitStatus: () =>
         Promise.resolve({
           running: this.#commandsById.has(id),

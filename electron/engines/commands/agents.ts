@@ -1,14 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
+import { repeatOnEngineTimeout } from '../../lib/deadline.ts';
 import { buildNodeProgramCommand } from './program.ts';
-import { NodeAgent } from './agent.ts';
+import { NodeAgent, type AgentCommand } from './agent.ts';
 import type { ExecOptions } from '../node-access.ts';
 import { execMarkVariable, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
 
 /** How long an idle agent waits for the next command before it is closed. */
 const defaultIdleTimeoutMs = 2000;
 
-type StartOptions = Omit<SessionOptions, 'tty'> & Pick<ExecOptions, 'isPoll'>;
+type StartOptions = Omit<SessionOptions, 'tty'> &
+  Pick<ExecOptions, 'isPoll' | 'deadline'> &
+  Pick<AgentCommand, 'unattendedTimeoutMs'>;
 
 /**
  * Starts commands that need no terminal. Each node gets one long-lived agent (`NodeAgent`) that runs its commands; on a
@@ -29,13 +32,15 @@ export class NodeAgents {
 
   /** Starts a command in a node. @throws LabError 'node/not-running' if the node is stopped or paused, 'engine/*' */
   async start(nodeId: string, argv: readonly string[], options: StartOptions): Promise<NodeProcess> {
-    const agent = await this.#getAgent(nodeId, options.isPoll === true);
+    // No command has been sent yet, so this is safe to repeat.
+    const agent = await repeatOnEngineTimeout(() => this.#getAgent(nodeId, options.isPoll === true), options);
     if (options.signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
     if (agent === null) return this.sessions.start(nodeId, argv, { ...options, tty: false });
     // The tag in the command's environment identifies its processes, so that they can be killed later.
     const execTag = randomUUID();
     const environment = { ...options.environment, [execMarkVariable]: execTag };
-    return { execTag, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
+    const { stdin: readsStdin, unattendedTimeoutMs } = options;
+    return { execTag, ...agent.start({ argv, environment, readsStdin, unattendedTimeoutMs }) };
   }
 
   close(): void {

@@ -21,7 +21,7 @@ const timeoutExitCode = 124;
 /**
  * Runs a command in a node and collects its output. The command can be cut short in three ways:
  * 1. It is wrapped in `timeout`, which terminates the command and its children at the deadline, even if this process is
- *    gone.
+ *    gone. With `options.deadline`, it gets the longest possible time, and the node's agent lets it expire earlier.
  * 2. If it still runs 3 s later, e.g. because it left the process group of `timeout`, its session is killed. A session
  *    is all processes that have the command's `execTag` in their environment.
  * 3. If the signal aborts, its session is killed too, and `cancelled` is thrown.
@@ -34,11 +34,14 @@ export async function execInNode(
   options: ExecOptions,
 ): Promise<ExecResult> {
   const startedAt = Date.now();
-  const timeoutSeconds = Math.max(options.timeoutMs, 1) / 1000;
+  const { deadline } = options;
+  const limitMs = deadline?.limitMs ?? options.timeoutMs;
+  const timeoutSeconds = Math.max(limitMs, 1) / 1000;
   const argvWithTimeout = ['timeout', '-k', String(killGraceSeconds), timeoutSeconds.toFixed(3), ...command];
   const nodeProcess = await agents.start(nodeId, argvWithTimeout, {
     stdin: options.stdin !== undefined,
     isPoll: options.isPoll === true,
+    ...(deadline && { deadline, unattendedTimeoutMs: options.timeoutMs }),
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     ...(options.signal === undefined ? {} : { signal: options.signal }),
   });
@@ -47,6 +50,7 @@ export async function execInNode(
   stream.on('error', () => stream.destroy());
   if (options.stdin !== undefined) stream.end(options.stdin);
   const collected = collectOutput(stream, options);
+  void deadline?.expired.then(() => nodeProcess.expire?.());
   const outcome = await waitForOutputEnd(collected.ended, options, exitAllowanceMs);
   if (outcome !== 'ended') {
     const killDeadlineAt = Date.now() + 5000;
@@ -58,12 +62,12 @@ export async function execInNode(
     if (outcome === 'aborted') throw new LabError('cancelled', 'Cancelled.');
     return { exitCode: timeoutExitCode, ...collected.getText(), timedOut: true };
   }
-  const exit = await waitForExitCode(nodeProcess, startedAt + options.timeoutMs + exitAllowanceMs);
-  const isPastDeadline = Date.now() - startedAt >= options.timeoutMs;
+  const isPastDeadline = (extraMs = 0) => deadline?.hasExpired === true || Date.now() - startedAt >= limitMs + extraMs;
+  const exit = await waitForExitCode(nodeProcess, () => isPastDeadline(exitAllowanceMs));
   return {
     ...exit,
     ...collected.getText(),
-    timedOut: isPastDeadline && [timeoutExitCode, sigkillExitCode].includes(exit.exitCode),
+    timedOut: isPastDeadline() && [timeoutExitCode, sigkillExitCode].includes(exit.exitCode),
   };
 }
 
@@ -106,13 +110,16 @@ async function waitForOutputEnd(
   extraMs: number,
 ): Promise<'ended' | 'aborted' | 'overdue'> {
   return new Promise((resolve) => {
+    let timer: NodeJS.Timeout | undefined;
     const finish = (outcome: 'ended' | 'aborted' | 'overdue') => {
       clearTimeout(timer);
       options.signal?.removeEventListener('abort', onAbort);
       resolve(outcome);
     };
     const onAbort = () => finish('aborted');
-    const timer = setTimeout(() => finish('overdue'), options.timeoutMs + extraMs);
+    const startTimer = (ms: number) => (timer = setTimeout(() => finish('overdue'), ms + extraMs));
+    if (options.deadline === undefined) startTimer(options.timeoutMs);
+    else void options.deadline.expired.then(() => startTimer(0));
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) finish('aborted');
     void ended.then(() => finish('ended'));
@@ -125,12 +132,12 @@ async function waitForOutputEnd(
  */
 async function waitForExitCode(
   nodeProcess: NodeProcess,
-  deadlineAt: number,
+  isOverdue: () => boolean,
 ): Promise<Pick<ExecResult, 'exitCode' | 'outOfMemory'>> {
   for (let delayMs = 2; ; delayMs = Math.min(delayMs * 2, 100)) {
     const { running, code, outOfMemory } = await nodeProcess.readExitStatus();
     if (code !== null) return { exitCode: code, ...(outOfMemory && { outOfMemory }) };
-    if (!running || Date.now() > deadlineAt) return { exitCode: sigkillExitCode };
+    if (!running || isOverdue()) return { exitCode: sigkillExitCode };
     await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
 }

@@ -12,6 +12,7 @@ export type NodeProgram =
   | 'stage-files'
   | 'carry-files'
   | 'baseline'
+  | 'starvation'
   | 'read-ranges';
 
 /** The libraries that precede each program. `frames.pl` has the protocol, and `drafts.pl` helps to transfer files. */
@@ -24,6 +25,7 @@ const librariesByProgram: Readonly<Record<NodeProgram, readonly string[]>> = {
   'stage-files': [],
   'carry-files': [],
   baseline: [],
+  starvation: [],
   'read-ranges': [],
 };
 

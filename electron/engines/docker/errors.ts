@@ -15,7 +15,9 @@ export class EngineHttpError extends Error {
 export class EngineTimeoutError extends LabError {
   /** @param purpose what the request does, e.g. `start the node` */
   constructor(purpose: string, timeoutMs: number) {
-    super('engine/unreachable', `The container engine did not respond within ${timeoutMs / 1000} s (${purpose}).`);
+    super('engine/unreachable', `The container engine did not respond within ${timeoutMs / 1000} s (${purpose}).`, {
+      reason: 'engine-timeout',
+    });
   }
 }
 

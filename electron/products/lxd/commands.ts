@@ -1,5 +1,5 @@
 import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
-import { nodeCommand } from '../../core/recipes/commands.ts';
+import { nodeCommand, withOwnTimeout } from '../../core/recipes/commands.ts';
 import { daemonCommand, type LxdLabDialect } from './daemon-commands.ts';
 import type { LxdDialect } from './dialect.ts';
 import { getClusterAddress, type LxdNode } from './nodes.ts';
@@ -26,7 +26,7 @@ export const preseedCommand = (dialect: LxdDialect, node: string, text: readonly
 
 /** Builds the command that blocks until the daemon serves its API. */
 export const waitReadyCommand = (dialect: LxdDialect, node: string, timeoutSeconds: number): NodeCommand =>
-  lxdAdminCommand(dialect, node, 'waitready', `--timeout=${timeoutSeconds}`);
+  withOwnTimeout(lxdAdminCommand(dialect, node, 'waitready', `--timeout=${timeoutSeconds}`));
 
 /**
  * Quotes a text as an SQLite expression. LXD's `sql` command splits its argument at every semicolon, even within

@@ -41,6 +41,7 @@ import { importTinyImageStep } from './tiny-image.ts';
 import { alternateZones, failureDomainSteps, getIntendedZone } from './zones.ts';
 import { bootstrapOf, guided, joinOf } from '../../core/steps/guide.ts';
 import { readLxdToken } from './token.ts';
+import { createNoResponseError } from '../../core/recipes/no-response.ts';
 
 /**
  * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. One node bootstraps the
@@ -329,15 +330,7 @@ export function listLxdMemberNodes({ resources, view }: CurrentLabState): Readon
   const unresponsiveNodes = nodesThatHaveRun.filter(
     (name) => replicas.find(({ node }) => node === name)?.answers !== true,
   );
-  if (unresponsiveNodes.length > 0) {
-    throw new LabError(
-      'source/silent',
-      `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
-      {
-        fix: `Restart ${unresponsiveNodes.join(', ')}, then finish the lab.`,
-      },
-    );
-  }
+  if (unresponsiveNodes.length > 0) throw createNoResponseError(view, unresponsiveNodes, 'whether there is a cluster');
   // A replica of the kind 'none' means that the daemon has no cluster database.
   return new Set(replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node));
 }

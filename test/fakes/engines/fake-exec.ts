@@ -39,7 +39,8 @@ export function simulateExec(
       };
       finish(() => (reason === 'aborted' ? reject(new LabError('cancelled', 'Cancelled.')) : resolve(killedResult)));
     };
-    const timer = setTimeout(() => stop('late'), options.timeoutMs);
+    const timer = setTimeout(() => stop('late'), options.deadline?.limitMs ?? options.timeoutMs);
+    void options.deadline?.expired.then(() => stop('late'));
     const onAbort = () => stop(options.signal?.aborted === true ? 'aborted' : 'died');
     for (const signal of signals) signal.addEventListener('abort', onAbort);
     if (options.signal?.aborted === true) return stop('aborted');

@@ -46,7 +46,11 @@ const stepShape: YamlShape<FileStep> = section(
       false,
       'For `bootstrap` and `join`: the step only reads or waits. A deploy lists it under "Show all commands". Users who form the cluster step by step do not type it: Quorate runs it if a later step needs its output.',
     ),
-    timeout: optional(integerShape(1, 3600, 's'), 60, 'The step fails after this time.'),
+    timeout: optional(
+      integerShape(1, 3600, 's'),
+      60,
+      'The step fails after this time. It gets more while the machine is slow, or while it prints new output.',
+    ),
   },
   {
     suggestedKeys: {

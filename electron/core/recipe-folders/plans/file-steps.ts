@@ -148,6 +148,7 @@ export class FileStepPlanner {
       environment: this.#buildEnvironment(step.run, request, node, target),
       words: this.#buildArgv(step, onceName),
       stdin: [step.run],
+      isOwnTimeout: (output) => isSafeToRepeat(step, output),
       // The output to save is not known yet, so only its name can show whether it is secret. With `hasUnknownFormat`,
       // the output is also masked later if it looks like a secret.
       ...(step.save === null
@@ -253,6 +254,10 @@ function listTargetNodes(
     fix: 'Start the nodes that are down, or wait until one is elected.',
   });
 }
+
+/** Whether a step changes nothing, or its recipe lets it be repeated after this output. */
+const isSafeToRepeat = ({ check, readOnly, retry }: FileStep, output: string): boolean =>
+  check || readOnly === true || (typeof retry === 'boolean' ? retry : retry.some((text) => output.includes(text)));
 
 /** Builds the message for a failed step, with the line of its output that best explains the failure. */
 function explainFailure({ title, timeout, check: isCheck }: FileStep, output: string, node: string, timedOut: boolean) {

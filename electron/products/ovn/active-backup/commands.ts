@@ -1,7 +1,7 @@
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import { managementNetwork, type NodeAddresses } from '../../../core/recipes/lab-objects.ts';
-import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
 import { ovnServices } from '../services.ts';
 import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-commands.ts';
@@ -164,4 +164,4 @@ export const awaitNodeStartCommand = (node: string) =>
  * northd has processed them.
  */
 export const createDemoSwitchCommand = (node: string, labNodes: readonly ActiveBackupNode[]): NodeCommand =>
-  nodeCommand(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...buildDemoSwitchArgs(labNodes));
+  withOwnTimeout(nodeCommand(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...buildDemoSwitchArgs(labNodes)));

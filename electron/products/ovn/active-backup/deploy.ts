@@ -8,7 +8,7 @@ import {
   type NodeKind,
 } from '../../../core/recipes/lab-objects.ts';
 import type { LabContext, CurrentLabState } from '../../../core/recipes/lab.ts';
-import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import {
   activeBackupDatabases,
@@ -33,6 +33,7 @@ import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-co
 import { ovnServices } from '../services.ts';
 import { bootstrapOf, guided, joinOf, onlyByProbe } from '../../../core/steps/guide.ts';
 import { shellProbe, shouldFormCluster } from '../../../core/recipes/by-hand.ts';
+import { createNoResponseError } from '../../../core/recipes/no-response.ts';
 
 /** Declares the container of an active-backup node. */
 export const activeBackupNodeKind = (image: string): NodeKind => ({
@@ -105,7 +106,11 @@ export function buildServerStartChain(
     const source = sources[id];
     return source === null
       ? []
-      : [nodeCommand(node, 'await-server', source.addressByRole.mgmt, String(source.ports?.[id] ?? port))];
+      : [
+          withOwnTimeout(
+            nodeCommand(node, 'await-server', source.addressByRole.mgmt, String(source.ports?.[id] ?? port)),
+          ),
+        ];
   });
   const roleOptions = [
     ...sourceOptions(sources),
@@ -248,9 +253,7 @@ function needsServerStart({ node }: ActiveBackupNode, { resources, view }: Curre
     // `none`: the node responds but has no replica. `stopped`: the node runs, but its server does not.
     if (replica?.kind === 'none' || replica?.kind === 'stopped') return true;
     if (replica?.answers === true) return false;
-    throw new LabError('source/silent', `It is unknown whether the servers of ${node} run.`, {
-      fix: `Restart ${node}, then finish the lab.`,
-    });
+    throw createNoResponseError(view, [node], 'whether its servers run');
   });
 }
 

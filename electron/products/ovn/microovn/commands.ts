@@ -3,7 +3,7 @@ import type { DatapathType } from '../datapath.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { buildDemoSwitchArgs, buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
-import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listLeftoverServers } from '../../../../shared/verdict/leftovers.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -86,7 +86,7 @@ export function buildMicroovnBridgeCommand(
 
 /** Builds a command that creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
 export const buildMicroovnSwitchCommand = (executingNode: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand =>
-  nodeCommand(executingNode, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
+  withOwnTimeout(nodeCommand(executingNode, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes)));
 
 /**
  * Builds the `cluster/kick` commands that remove a node's servers from OVN's two databases. Besides its current server,

@@ -15,7 +15,7 @@ import { exampleNetworkSteps } from '../workloads/example.ts';
 import { planHealthAndPacketSteps } from '../packet.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
-import { commandsStep, nodeCommand, runConcurrently } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, runConcurrently, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import {
   buildAddMemberCommand,
   buildMicroovnBridgeCommand,
@@ -29,6 +29,7 @@ import { microovnHealthStep } from './health.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { bootstrapOf, guided, joinOf } from '../../../core/steps/guide.ts';
 import { buildTokenQuery, readMicroovnToken } from './token.ts';
+import { createNoResponseError, listUnobservedNodes } from '../../../core/recipes/no-response.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
@@ -153,7 +154,8 @@ function bootstrapStep(node: string): Step {
   });
 }
 
-const waitReadyCommand = (node: string): NodeCommand => nodeCommand(node, 'microovn', 'waitready', '--timeout', '60');
+const waitReadyCommand = (node: string): NodeCommand =>
+  withOwnTimeout(nodeCommand(node, 'microovn', 'waitready', '--timeout', '60'));
 
 /**
  * A step that creates a join token for `node`.
@@ -246,15 +248,8 @@ export function listMicroovnMembers({ resources, view }: CurrentLabState): Reado
   const unresponsiveNodes = (view?.nodes ?? [])
     .filter((node) => startedNodes.includes(node.name) && !isResponding(node))
     .map(({ name }) => name);
-  if (unresponsiveNodes.length > 0 && view?.members.length === 0 && !seemsUnformed(view)) {
-    throw new LabError(
-      'source/silent',
-      `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
-      {
-        fix: `Restart ${unresponsiveNodes.join(', ')}, then finish the lab.`,
-      },
-    );
-  }
+  if (unresponsiveNodes.length > 0 && view?.members.length === 0 && !seemsUnformed(view))
+    throw createNoResponseError(view, unresponsiveNodes, 'whether there is a cluster');
   return new Set((view?.members ?? []).filter(({ joining }) => joining !== true).map(({ name }) => name));
 }
 
@@ -267,6 +262,7 @@ const isResponding = (node: LabView['nodes'][number]): boolean => node.answers.a
  * normal for a node that is not a member. If the assumption is wrong, `cluster bootstrap` fails by itself.
  */
 function seemsUnformed({ nodes, databases }: LabView): boolean {
+  if (listUnobservedNodes({ nodes, databases }).length > 0) return false;
   const hasReplica = (node: string) =>
     databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
   return nodes.every((node) => {

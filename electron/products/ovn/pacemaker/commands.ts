@@ -1,7 +1,7 @@
 import type { NodeCommand, CommandArgument } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses, OvnSubnets } from '../info.ts';
 import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
-import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import type { Service } from '../../../core/recipes/service-commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
@@ -72,10 +72,12 @@ export const buildHostAuthCommand = (node: string, labNodes: readonly OvnNodeAdd
  * query, which saves processor time.
  */
 export const buildWaitForCibCommand = (node: string): NodeCommand =>
-  nodeCommand(
-    node,
-    ...['timeout', '30', 'sh', '-c'],
-    'until grep -q @cib_rw /proc/net/unix && cibadmin --query >/dev/null 2>&1; do sleep 0.2; done',
+  withOwnTimeout(
+    nodeCommand(
+      node,
+      ...['timeout', '30', 'sh', '-c'],
+      'until grep -q @cib_rw /proc/net/unix && cibadmin --query >/dev/null 2>&1; do sleep 0.2; done',
+    ),
   );
 
 /**

@@ -11,7 +11,7 @@ import { planPacketSteps } from '../packet.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
-import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import { serviceCommand } from '../../../core/recipes/service-commands.ts';
 import {
   balancerNode,
@@ -42,6 +42,7 @@ import { noConsent } from '../../../core/recipes/losses.ts';
 import { pacemakerTlsSteps } from './tls.ts';
 import { getObservedSettings } from './observed-settings.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
+import { createNoResponseError } from '../../../core/recipes/no-response.ts';
 
 /**
  * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted deploy.
@@ -261,13 +262,7 @@ export function listCorosyncNodes({ resources, view }: CurrentLabState): Readonl
     replicas.some(({ node, kind, answers }) => node === name && kind === 'unknown' && !answers);
   const unresponsive = runningNodes.filter((name) => !isNodeResponding(name) || isCorosyncUnknown(name));
   if (unresponsive.length === 0) return members;
-  throw new LabError(
-    'source/silent',
-    `It is unknown whether there is a cluster, because ${unresponsive.join(', ')} did not respond.`,
-    {
-      fix: `Try again, because a busy machine responds late. If that does not help, restart ${unresponsive.join(', ')}.`,
-    },
-  );
+  throw createNoResponseError(view, unresponsive, 'whether there is a cluster');
 }
 
 /** A step that configures these nodes as chassis, and starts OVN's daemons, which connect to the virtual IP address. */
@@ -302,4 +297,4 @@ export function startOvnClientsStep(
 }
 
 const createLogicalPorts = (node: string, labNodes: readonly OvnNodeAddresses[]) =>
-  nodeCommand(node, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
+  withOwnTimeout(nodeCommand(node, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes)));

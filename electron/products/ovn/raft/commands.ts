@@ -1,7 +1,7 @@
 import type { DatapathType } from '../datapath.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
-import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import { ovnServices } from '../services.ts';
 import type { Service } from '../../../core/recipes/service-commands.ts';
 import { parseEndpoint } from '../observe/routes/endpoints.ts';
@@ -131,18 +131,20 @@ export function buildRaftChassisCommand(
   labNodes: readonly RaftServerNode[],
   { transport, datapath, demo }: OvnRaftSettings,
 ) {
-  return nodeCommand(
-    labNode.node,
-    ...splitArgs('ovs-vsctl --timeout=20 set'),
-    'open_vswitch',
-    '.',
-    `external-ids:system-id=${labNode.node}`,
-    `external-ids:hostname=${labNode.node}`,
-    ...buildRemoteSettings(labNodes, transport),
-    'external-ids:ovn-encap-type=geneve',
-    `external-ids:ovn-encap-ip=${labNode.addressByRole.underlay}`,
-    ...splitArgs(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
-    ...(demo ? buildDemoInterfaceArgs(labNode) : []),
+  return withOwnTimeout(
+    nodeCommand(
+      labNode.node,
+      ...splitArgs('ovs-vsctl --timeout=20 set'),
+      'open_vswitch',
+      '.',
+      `external-ids:system-id=${labNode.node}`,
+      `external-ids:hostname=${labNode.node}`,
+      ...buildRemoteSettings(labNodes, transport),
+      'external-ids:ovn-encap-type=geneve',
+      `external-ids:ovn-encap-ip=${labNode.addressByRole.underlay}`,
+      ...splitArgs(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
+      ...(demo ? buildDemoInterfaceArgs(labNode) : []),
+    ),
   );
 }
 

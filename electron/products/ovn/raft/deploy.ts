@@ -1,6 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Replica } from '../../../../shared/model/replica.ts';
-import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
@@ -19,7 +18,7 @@ import { planHealthAndPacketSteps } from '../packet.ts';
 import { buildDemoSwitchArgs, buildWaitForPortCommand, buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { buildEditRemotesCommand } from './edit-remotes.ts';
-import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 import {
   buildClientPortCommands,
   buildRaftChassisCommand,
@@ -46,6 +45,7 @@ import {
 import { withObservedAddresses } from './observed-addresses.ts';
 import { bootstrapOf, guided, joinOf, onlyByProbe } from '../../../core/steps/guide.ts';
 import { findFounder, hasOwnServer, shellProbe, shouldFormCluster } from '../../../core/recipes/by-hand.ts';
+import { createNoResponseError } from '../../../core/recipes/no-response.ts';
 
 /** Returns the settings of an `ovn-raft` lab as typed values. */
 export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
@@ -284,7 +284,7 @@ function buildChassisChain(
   return [
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
-    nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
+    withOwnTimeout(nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock')),
     ...guided(
       guide,
       [
@@ -338,11 +338,7 @@ function hasDatabaseServer(view: LabView | null, database: RaftOvnDatabase, node
   if (replica?.kind === 'none') return false;
   // A stopped server has its file and only has to be started, e.g. if the deploy was killed just before its start.
   if (replica?.kind === 'stopped') return true;
-  if (replica === undefined || !replica.answers) {
-    throw new LabError('source/silent', `${node} does not respond, so it is unknown whether it is a member.`, {
-      fix: `Restart ${node}, then finish the lab.`,
-    });
-  }
+  if (replica?.answers !== true) throw createNoResponseError(view, [node], 'whether it is a member');
   return true;
 }
 
@@ -373,13 +369,15 @@ function buildDemoSwitchCommands(
 ): readonly NodeCommand[] {
   const localSocketOptions = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
-    nodeCommand(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
-    nodeCommand(
-      labNode.node,
-      'ovn-nbctl',
-      ...(isNewCluster ? localSocketOptions : []),
-      '--timeout=20',
-      ...buildDemoSwitchArgs(labNodes),
+    withOwnTimeout(nodeCommand(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock')),
+    withOwnTimeout(
+      nodeCommand(
+        labNode.node,
+        'ovn-nbctl',
+        ...(isNewCluster ? localSocketOptions : []),
+        '--timeout=20',
+        ...buildDemoSwitchArgs(labNodes),
+      ),
     ),
   ];
 }

@@ -1,6 +1,6 @@
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
-import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { nodeCommand, withOwnTimeout } from '../../../core/recipes/commands.ts';
 
 /**
  * The bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's
@@ -24,10 +24,12 @@ export function buildWorkloadMtuCommand(
 ): NodeCommand {
   const smallestNodeMtu = '$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
   const setInterfaceCommand = formatShellLine([vsctl, '--timeout=20', ...precedingArgs, 'set', 'interface', 'br-int']);
-  return nodeCommand(
-    node,
-    'sh',
-    '-c',
-    `${setInterfaceCommand} mtu_request=$((${smallestNodeMtu} - ${tunnelOverheadBytes}))`,
+  return withOwnTimeout(
+    nodeCommand(
+      node,
+      'sh',
+      '-c',
+      `${setInterfaceCommand} mtu_request=$((${smallestNodeMtu} - ${tunnelOverheadBytes}))`,
+    ),
   );
 }
