@@ -48,14 +48,18 @@ export async function installHost(reportProgress: (line: string) => void): Promi
 function ensureLocalDatabase(login: DatabaseLogin, reportProgress: (line: string) => void): DatabaseLogin {
   const { name, user } = login;
   if (!existsSync(`${postgresDataDir}/PG_VERSION`)) {
+    // An interrupted initdb must leave nothing that passes for a data directory.
+    const partialDir = `${postgresDataDir}.partial`;
+    runAsPostgres('rm', '-rf', partialDir);
     runAsPostgres(
       `${postgresBinDir}/initdb`,
       '--data-checksums',
       '--allow-group-access',
       '--encoding=UTF8',
       '--no-sync',
-      postgresDataDir,
+      partialDir,
     );
+    runAsPostgres('mv', '-T', partialDir, postgresDataDir);
     reportProgress('Created the PostgreSQL cluster 17/main');
   }
   if (!isPostgresRunning()) {
@@ -67,9 +71,10 @@ function ensureLocalDatabase(login: DatabaseLogin, reportProgress: (line: string
   const password = randomBytes(16).toString('hex');
   const verb = hasRole ? 'ALTER' : 'CREATE';
   runPsql(`${verb} ROLE "${escapeIdentifier(user)}" LOGIN PASSWORD '${password}'`);
-  writeFileSync(databaseIniPath, withPassword(readFileSync(databaseIniPath, 'utf8'), password));
   const hasDatabase = runPsql(`SELECT 1 FROM pg_database WHERE datname = '${escapeLiteral(name)}'`) !== '';
   if (!hasDatabase) runPsql(`CREATE DATABASE "${escapeIdentifier(name)}" OWNER "${escapeIdentifier(user)}"`);
+  // Last, because a later attempt takes the password for the sign that all this is done.
+  writeFileSync(databaseIniPath, withPassword(readFileSync(databaseIniPath, 'utf8'), password));
   reportProgress(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIniPath}`);
   return { ...login, password };
 }
