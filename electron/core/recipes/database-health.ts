@@ -198,6 +198,6 @@ function refuseIfQuorumUnknown(
   if (!isAwaitingResponse) return;
   throw new LabError('input/invalid', `No response yet from ${databaseTitle}. Without it, ${node} cannot be removed.`, {
     field: 'node',
-    fix: 'Try again in a few seconds. If it still does not respond, start its nodes.',
+    fix: 'Try again in a few seconds. If any of its nodes are stopped, start them.',
   });
 }

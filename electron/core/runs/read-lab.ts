@@ -3,6 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Images } from '../../engines/images/images.ts';
+import { createUnreachableError } from '../../lib/unknown-errors.ts';
 import { readRequestOrGuess } from '../labs/lab-view.ts';
 import { withNodeNames } from '../labs/members-without-container.ts';
 import { readLabRequest } from '../labs/read-lab-request.ts';
@@ -30,10 +31,13 @@ export interface LabWithRecipe extends LabContext {
 /**
  * Reads everything that is needed to plan a change to a lab.
  * @throws LabError 'engine/not-found' if its networks are missing, 'input/unknown' if its recipe is unknown,
- *   'source/unreadable' if its labels cannot be read
+ *   'source/unreadable' if its labels cannot be read, 'engine/unreachable' if the state of a node is unknown
  */
 export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecipe> {
   const { found: resources, view } = await inspectLab(deps, lab);
+  // A plan would take such a node for a stopped one. If its host is lost instead, it must be possible to replace it.
+  const unheard = resources.nodes.find(({ state, host }) => state === 'unreachable' && host === undefined);
+  if (unheard !== undefined) throw createUnreachableError(unheard.node);
   const request = readLabRequest(lab, resources);
   const recipe = getLabRecipe(deps.recipes, request, resources);
   const subnets = deriveLabSubnets(resources, listNetworkRoles(recipe, request));

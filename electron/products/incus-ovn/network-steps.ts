@@ -1,7 +1,7 @@
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { shellProbe } from '../../core/recipes/by-hand.ts';
-import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, withOwnTimeout } from '../../core/recipes/commands.ts';
 import { getNodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { guided, onlyByProbe, type GuideStep } from '../../core/steps/guide.ts';
@@ -25,7 +25,7 @@ export function connectUplinkStep(
   getResult: (node: string) => Pick<GuideStep, 'id' | 'result' | 'subject'>,
 ): StepOf<'commands'> {
   const buildChain = (node: string) => [
-    nodeCommand(node, 'wait-for', '/sys/class/net/br-phy'),
+    withOwnTimeout(nodeCommand(node, 'wait-for', '/sys/class/net/br-phy')),
     ...guided(
       {
         ...getResult(node),

@@ -16,7 +16,7 @@ it('lets a node join if each database works, or has not formed yet', () => {
 
 it.for<[string, string, DatabaseView]>([
   ['is split', 'Repair the cluster', activeBackup(['active', 'active'])],
-  ['does not respond', 'Start its nodes', cluster(['silent', 'silent'])],
+  ['does not respond', 'Try again', cluster(['silent', 'silent'])],
   [
     'has no active copy',
     'Promote a backup',

@@ -49,7 +49,8 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
   const { state, answering: workingCount, voters: voterCount, needed: quorumSize } = getTally(database);
   if (state === 'quorum') return null;
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
-  if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
+  if (state === 'unknown')
+    return ['does not respond', 'Try again in a few seconds. If any of its nodes are stopped, start them.'];
   if (!hasElections(database)) {
     const { activeNoun: primaryRole, backupNoun: standbyRole } = getRolePhrases(database);
     const { promotedBy: failoverManager } = database;

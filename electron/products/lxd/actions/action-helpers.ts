@@ -82,7 +82,7 @@ export function requireKnownQuorum(action: ActionRequest, { title }: LxdDialect)
   if (quorum !== null && quorum.state !== 'unknown' && !quorum.asking) return quorum;
   throw new LabError('input/invalid', `No response yet from the ${title} database.`, {
     field: actionField,
-    fix: 'Try again in a few seconds. If it still does not respond, start its nodes.',
+    fix: 'Try again in a few seconds. If any of its nodes are stopped, start them.',
   });
 }
 
