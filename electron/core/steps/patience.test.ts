@@ -2,6 +2,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import type { FakeExec } from '../../../test/fakes/engines/fake-exec.ts';
+import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { createDockerCommandLines } from '../../engines/docker/command-lines.ts';
 import { EngineTimeoutError } from '../../engines/docker/errors.ts';
 import type { ExecResult } from '../../engines/node-access.ts';
@@ -14,6 +15,7 @@ import type { Step } from './step.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
+  databases = [];
   return () => vi.useRealTimers();
 });
 
@@ -27,12 +29,13 @@ const hang: Program = () => new Promise(() => {});
 const idle = after(1, { stdout: '0' });
 const starved = after(1, { stdout: '0.9' });
 
+let databases: LabView['databases'];
 const labs: ExecutionDeps['labs'] = {
   waitFor: (lab, unmet, options) =>
     waitForView(
       lab,
       ({ onView }) => {
-        const timer = setInterval(() => onView({ observed: true } as LabView), 1000);
+        const timer = setInterval(() => onView({ observed: true, databases } as LabView), 1000);
         return () => clearInterval(timer);
       },
       { ...options, unmet },
@@ -102,15 +105,20 @@ it('probes nothing during a quick step', async () => {
   expect(probe).not.toHaveBeenCalled();
 });
 
-it.for<[Program, string, number]>([
-  [idle, 'step/timeout', 60],
-  [starved, 'done', 150],
-])('extends a wait only on a slow machine: %#', async ([probe, outcome, seconds]) => {
-  const metAt = Date.now() + 150_000;
-  const unmet = () => (Date.now() < metAt ? 'no leader' : null);
-  const wait: Step = { kind: 'wait', id: 'wait', title: 'Wait', timeout: 60_000, unmet, exportedCommands: [] };
-  expect(await run(wait, hang, probe)).toMatchObject({ outcome, seconds });
-});
+it.for<[Program, boolean, string, number]>([
+  [idle, false, 'step/timeout', 60],
+  [starved, false, 'done', 150],
+  [idle, true, 'done', 150],
+])(
+  'extends a wait only on a slow machine, or while a node is silent: %#',
+  async ([probe, isSilent, outcome, seconds]) => {
+    if (isSilent) databases = [database([replica(1, { answers: false, asking: true, silentSince: 0 })])];
+    const metAt = Date.now() + 150_000;
+    const unmet = () => (Date.now() < metAt ? 'no leader' : null);
+    const wait: Step = { kind: 'wait', id: 'wait', title: 'Wait', timeout: 60_000, unmet, exportedCommands: [] };
+    expect(await run(wait, hang, probe)).toMatchObject({ outcome, seconds });
+  },
+);
 
 it.for<[boolean, Program, number]>([
   [true, starved, 80],

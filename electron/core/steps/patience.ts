@@ -18,16 +18,19 @@ const comparedChars = 200;
 /**
  * Runs `work` with a deadline that counts only the time in which the machine let the lab work. The step is marked as
  * slow meanwhile. `work` reports what it observes, and a text that it has not reported before is a sign of progress.
+ * @param isBlind whether `work` cannot observe at the moment. That time is not counted either
  */
 export async function withPatience<T>(
   { starvation, notifyChange }: ExecutionContext,
   stepRecord: StepRecord,
   timeoutMs: number,
   work: (deadline: Deadline | undefined, report: (observation: string) => void) => Promise<T>,
+  isBlind: () => boolean = () => false,
 ): Promise<T> {
   if (timeoutMs <= measureAfterMs) return work(undefined, () => {});
   const [startedAt, lostBeforeMs] = [performance.now(), starvation.lostMs];
-  const getCountedMs = () => performance.now() - startedAt - (starvation.lostMs - lostBeforeMs);
+  let [blindMs, countedAtLastCheckMs] = [0, 0];
+  const getCountedMs = () => performance.now() - startedAt - (starvation.lostMs - lostBeforeMs) - blindMs;
   const expiry = deferred<void>();
   const deadline = { limitMs: timeoutMs + maxExtensionMs, expired: expiry.promise, hasExpired: false };
   let allowedMs = timeoutMs;
@@ -39,9 +42,11 @@ export async function withPatience<T>(
   };
   const timer = setInterval(() => {
     const elapsedMs = performance.now() - startedAt;
+    if (isBlind()) blindMs += Math.max(0, getCountedMs() - countedAtLastCheckMs);
+    countedAtLastCheckMs = getCountedMs();
     if (elapsedMs < measureAfterMs) return;
     stopMeasuring ??= starvation.use();
-    setSlow(starvation.isSlow);
+    setSlow(starvation.isSlow || isBlind());
     deadline.hasExpired ||= getCountedMs() >= allowedMs || elapsedMs >= deadline.limitMs;
     if (deadline.hasExpired) expiry.resolve();
   }, checkIntervalMs);
@@ -93,8 +98,8 @@ export function requestPatiently<T>(
 }
 
 /**
- * Waits until `unmet` returns null for the lab's view. The timeout is extended while the machine is slow, or `unmet`
- * returns something new.
+ * Waits until `unmet` returns null for the lab's view. The timeout is extended while the machine is slow, a node is
+ * silent, or `unmet` returns something new.
  * @throws LabError 'step/timeout' | 'cancelled'
  */
 export function waitPatiently(
@@ -104,8 +109,11 @@ export function waitPatiently(
   { timeoutMs, onUnmet }: { readonly timeoutMs: number; readonly onUnmet?: (reason: string) => void },
 ): Promise<void> {
   const { labs, lab, signal } = execution;
-  return withPatience(execution, stepRecord, timeoutMs, (deadline, report) =>
-    labs.waitFor(lab, unmet, {
+  let lastView: LabView | undefined;
+  const hasSilentNode = () =>
+    lastView?.databases.some(({ replicas }) => replicas.some(({ silentSince }) => silentSince !== undefined)) === true;
+  const wait = (deadline: Deadline | undefined, report: (observation: string) => void) =>
+    labs.waitFor(lab, (view) => unmet((lastView = view)), {
       timeoutMs,
       deadline,
       signal,
@@ -113,6 +121,6 @@ export function waitPatiently(
         report(reason);
         onUnmet?.(reason);
       },
-    }),
-  );
+    });
+  return withPatience(execution, stepRecord, timeoutMs, wait, hasSilentNode);
 }

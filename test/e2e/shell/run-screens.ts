@@ -44,9 +44,17 @@ function starting(): Scene {
   return { labs: [lab('a', ['running', 'running', 'running'])], runs, view: { ...view, state: 'forming' } };
 }
 
+function slow(): Scene {
+  const running = run('running', ['done', 'running', 'todo']);
+  const slowFields = { isSlow: true, note: 'the machine is slow' } as const;
+  const steps = running.steps.map((step) => (step.state === 'running' ? { ...step, ...slowFields } : step));
+  return { runs: [{ ...running, steps }] };
+}
+
 /** The steps of a run in all their states. */
 export const runScreens: readonly Screen[] = [
   { name: 'run', scene: { runs: [run('running', ['done', 'running', 'todo'])] }, hash: '#/lab/a', says: 'Step 2 of 3' },
+  { name: 'run-slow', scene: slow(), hash: '#/lab/a', says: 'so Quorate waits longer' },
   { name: 'run-starting', scene: starting(), hash: '#/lab/a', says: 'Starting…' },
   { name: 'run-join', scene: joining(), hash: '#/lab/a', says: 'OVN NB' },
   {
