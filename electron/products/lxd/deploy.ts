@@ -83,6 +83,7 @@ export function planLxdDeployment(dialect: LxdLabDialect, lab: LabContext): read
     ...(clusterExists
       ? nonMembersReadySteps(dialect, nonMembers, interruptedNodes)
       : [bootstrapStep(dialect, peer, nodes, settings)]),
+    ...(members.size === 1 ? restOfBootstrapSteps(dialect, lab, peer.node, settings) : []),
     ...secretSteps(dialect, peer, settings, { clusterExists, hasJoiningNodes }),
     ...(mustWaitForOnlineMember ? [memberOnlineStep(dialect, peer.node)] : []),
     ...joiningNodes.flatMap((nonMember) => lxdJoinSteps(dialect, peer, nonMember, settings)),
@@ -178,6 +179,23 @@ function bootstrapStep(dialect: LxdLabDialect, peer: LxdNode, nodes: readonly Lx
     ),
     runsAsEachNodeStarts: true,
   };
+}
+
+/** Returns the step that sets the offline threshold, if a bootstrap was interrupted after its preseed. */
+function restOfBootstrapSteps(
+  dialect: LxdLabDialect,
+  { view }: LabContext,
+  node: string,
+  { offlineThreshold }: LxdSettings,
+): readonly Step[] {
+  const key = 'cluster.offline_threshold';
+  const isMissing = view?.config?.[key] === String(defaultOfflineThresholdSeconds);
+  if (!isMissing || offlineThreshold === defaultOfflineThresholdSeconds) return [];
+  return [
+    commandsStep('threshold', 'Set the offline threshold', [
+      [buildSetConfigCommand(dialect, node, key, offlineThreshold)],
+    ]),
+  ];
 }
 
 /**

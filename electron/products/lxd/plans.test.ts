@@ -139,6 +139,16 @@ describe('an incomplete lab', () => {
     ]);
   });
 
+  it('gets the offline threshold only if its interrupted bootstrap has not set one', () => {
+    const { resources, view } = buildLxdLabState({ 'node-1': 'leader', 'node-2': 'none', 'node-3': 'none' });
+    const request = buildLxdRequest(lxd, { offlineThreshold: 11 });
+    const listCommands = (config: Record<string, string>) =>
+      listLxdPlanCommands(planLxdDeploy(lxd, request, { resources, view: view && { ...view, config } }));
+    const set = 'node-1: lxc config set cluster.offline_threshold 11';
+    expect(listCommands({ 'cluster.offline_threshold': '20' })).toContain(set);
+    expect(listCommands({ 'cluster.offline_threshold': '30' })).not.toContain(set);
+  });
+
   it('gets a new password, because the first one is not stored', () => {
     const present = buildLxdLabState({ 'node-1': 'leader', 'node-2': 'standby', 'node-3': 'none' });
     const steps = planLxdDeploy(lxd, buildLxdRequest(lxd, { join: 'password' }), present);
