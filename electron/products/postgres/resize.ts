@@ -27,8 +27,8 @@ import { checkBaseBackupStep, readConfigFilesStep } from './new-standby.ts';
 export function planStandbyAddition(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
-  // In a retry, the node already exists. A running standby is kept as it is, and a stopped one is not
-  // copied again. It may still have the primary's settings.
+  // In a retry, the node already exists. A running standby is kept as it is, and a stopped one is not copied again.
+  // It may still have the primary's settings.
   const isNodeRunning = lab.resources.nodes.some(
     (foundNode) => foundNode.node === node && foundNode.state === 'running',
   );

@@ -205,8 +205,7 @@ const listUnresponsiveNodes = ({ nodes }: LabView) =>
 
 /**
  * Returns how much longer to wait for an unresponsive node. If its daemons probably listen, they get the full time to
- * respond. That is so if they need no cluster, if they are unobserved, or if they have
- * responded before.
+ * respond. That is so if they need no cluster, if they are unobserved, or if they have responded before.
  */
 function getRemainingWaitMs(
   { answers, since: startedAt }: NodeView,
