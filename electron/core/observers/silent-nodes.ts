@@ -67,7 +67,8 @@ function toSilentReplica(replica: Replica, silentSince: Millis | undefined): Rep
 
 /**
  * Runs a request that enforces its own timeout, such as a command, until its outcome says something about the node. A
- * failure does not if the engine has caused it, or if the node was silent meanwhile. The request must change nothing.
+ * failure does not if the node was silent meanwhile, or if its own connection has broken. The request must change
+ * nothing.
  * @throws what the request throws
  */
 export async function repeatUntilObserved<T>(
@@ -76,23 +77,28 @@ export async function repeatUntilObserved<T>(
   hasTimedOut: (result: T) => boolean,
 ): Promise<T> {
   if (clock === null) return request();
-  for (;;) {
+  for (let breakCount = 0; ;) {
     const { lapseCount } = clock;
     const stopPinging = keepPinging(clock);
     const [outcome] = await Promise.allSettled([request()]);
     stopPinging();
     if (outcome.status === 'fulfilled' && !hasTimedOut(outcome.value)) return outcome.value;
     const error: unknown = outcome.status === 'rejected' ? outcome.reason : null;
-    const isEngineFailure = error instanceof LabError && error.code.startsWith('engine/');
-    if (isEngineFailure) await new Promise<void>((resolve) => clock.after(pingIntervalMs, resolve));
+    // A connection that ends without an exit code looks like the end of its node.
+    const hasBroken = error instanceof LabError && /^engine\/|^node\/not-running$/.test(error.code);
+    if (hasBroken) await new Promise<void>((resolve) => clock.after(pingIntervalMs, resolve));
     else await clock.waitForContact();
-    if (!clock.isDown && (isEngineFailure || clock.lapseCount > lapseCount)) continue;
+    const wasSilent = clock.lapseCount > lapseCount;
+    breakCount = wasSilent ? 0 : breakCount + 1;
+    if (!clock.isDown && (wasSilent || (hasBroken && breakCount < maxBreaks))) continue;
     if (outcome.status === 'rejected') throw error;
     return outcome.value;
   }
 }
 
 const pingIntervalMs = 800;
+/** If this many requests in a row break while the node answers its pings, the fault is the node's. */
+const maxBreaks = 3;
 
 /** A pending timer makes the clock ping its node, and so notice a silence. @returns a function that ends this */
 function keepPinging(clock: NodeClock): () => void {
