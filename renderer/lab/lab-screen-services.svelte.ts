@@ -7,6 +7,7 @@ import { BreakState } from './breaking/break-state.svelte.ts';
 import { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import { CaptureState } from './capture/capture-state.svelte.ts';
 import { DockState } from './dock/dock-state.svelte.ts';
+import { dockWords } from './dock/words.ts';
 import { LogsState } from './dock/logs-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
@@ -62,7 +63,7 @@ export class LabScreenServices {
   });
 
   constructor(
-    shell: Shell,
+    private readonly shell: Shell,
     private readonly lab: LabState,
   ) {
     const terminalOptions = new TerminalOptions(localStorage, navigator.platform);
@@ -151,14 +152,22 @@ export class LabScreenServices {
    * @param command empty to type nothing
    * @param busyTerminalKeys the terminals that must not receive the command. By default, those that run a program
    */
-  readonly typeInto = (node: string, command: string, busyTerminalKeys?: readonly string[]): void => {
-    if (busyTerminalKeys === undefined && command !== '' && this.dock.tabs.shells.some((one) => one.node === node))
-      return void this.dock.listBusyShells(node).then((keys) => this.typeInto(node, command, keys));
+  readonly typeInto = (node: string, command: string, busyTerminalKeys?: readonly string[]): void =>
+    void this.typeAndWait(node, command, busyTerminalKeys);
+
+  /** Like {@link typeInto}. Resolves with the terminal's key once the command is typed, or shows why not, with null. */
+  async typeAndWait(node: string, command: string, busyTerminalKeys?: readonly string[]): Promise<string | null> {
+    const mustAsk =
+      busyTerminalKeys === undefined && command !== '' && this.dock.tabs.shells.some((one) => one.node === node);
+    const excludedKeys = mustAsk ? await this.dock.listBusyShells(node) : busyTerminalKeys;
     this.lab.updateLayout({ dockShown: true });
-    const session = this.dock.openShell(node, busyTerminalKeys);
-    if (command !== '') session.sendCommand(command);
+    const session = this.dock.openShell(node, excludedKeys);
     void tick().then(() => session.focus());
-  };
+    const failure = command === '' ? null : await session.sendCommand(command);
+    if (failure === null) return session.key;
+    this.shell.toasts.show({ mark: 'danger', title: dockWords.shell.notTyped(node), note: failure });
+    return null;
+  }
 
   /**
    * Shows a terminal on a node without focusing it.
@@ -168,8 +177,9 @@ export class LabScreenServices {
     const terminals = this.dock.tabs.shells.filter((terminal) => terminal.node === node);
     const existingTerminal = terminals.find((terminal) => terminal.key === preferredKey) ?? terminals[0];
     this.lab.updateLayout({ dockShown: true });
-    if (existingTerminal === undefined) this.dock.openNewShell(node);
-    else this.dock.selectTab(existingTerminal.key);
+    if (existingTerminal === undefined) return void this.dock.openNewShell(node);
+    this.dock.selectTab(existingTerminal.key);
+    this.dock.sessions.get(existingTerminal.key)?.reopenIfEnded();
   }
 
   /** Opens the dialog that uploads files to a node. @param files the files that were dropped on the node, if any */

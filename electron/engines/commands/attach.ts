@@ -39,7 +39,12 @@ export async function attachToCommand(
     readExitCode: () => getFinalExitCode(sessions, nodeId, nodeProcess),
     resize: (cols, rows) => nodeProcess.resize?.(cols, rows),
   });
-  if (options.cols !== undefined && options.rows !== undefined) await attached.resize(options.cols, options.rows);
+  if (options.cols !== undefined && options.rows !== undefined)
+    await attached.resize(options.cols, options.rows).catch(async (error: unknown) => {
+      // Nobody else can end the command, because the caller never gets it.
+      await Promise.allSettled([attached.kill()]);
+      throw error;
+    });
   // The watchdog is a process in the node that kills the terminal session if Quorate dies. It fails to start if the
   // node has stopped in the meantime, and then there is no session to watch.
   const watchdogStart = options.tty

@@ -1,3 +1,4 @@
+import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../../engines/engine.ts';
 
 /** Environment variable that identifies the shell of a terminal among the processes of a node. */
@@ -23,13 +24,17 @@ for environ in /proc/[0-9]*/environ; do
   exit 0
 done`;
 
-/** Returns the command that runs in the foreground of a terminal in a node; empty while the shell waits for input. */
+/**
+ * Returns the command that runs in the foreground of a terminal in a node; empty while the shell waits for input.
+ * @throws LabError 'source/silent' if the node does not tell in time
+ */
 export async function getForegroundCommand(
   engine: Pick<Engine, 'exec'>,
   nodeId: string,
   terminalId: string,
 ): Promise<string> {
   const argv = ['sh', '-c', printForegroundCommandScript, 'sh', `${terminalVariable}=${terminalId}`];
-  const { stdout } = await engine.exec(nodeId, argv, { timeoutMs: 3000 });
+  const { stdout, timedOut } = await engine.exec(nodeId, argv, { timeoutMs: 3000 });
+  if (timedOut) throw new LabError('source/silent', 'The node has not told in time what runs in the terminal.');
   return stdout.trim();
 }

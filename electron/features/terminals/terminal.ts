@@ -1,4 +1,4 @@
-import type { WireError } from '../../../shared/errors.ts';
+import { toWireError, type WireError } from '../../../shared/errors.ts';
 import type { TerminalInfo } from '../../../shared/model/terminal.ts';
 import type { AttachedProcess } from '../../engines/node-access.ts';
 import type { TerminalSink, TerminalSource } from '../../lib/rpc/handlers.ts';
@@ -120,6 +120,11 @@ export class Terminal {
     return { terminalId, key, lab, node, state: this.#state, title: this.#title };
   }
 
+  /** Whether a page is attached. */
+  get isShown(): boolean {
+    return this.#feeds.size > 0;
+  }
+
   get size(): ScreenSize {
     return this.#size;
   }
@@ -205,7 +210,21 @@ export class Terminal {
     if (size.cols === this.#size.cols && size.rows === this.#size.rows) return;
     this.#size = size;
     this.#screen.resize(size);
-    await this.#shell?.resize(size.cols, size.rows);
+    await this.resizeShell();
+  }
+
+  /** Tells the shell the screen's size. It never fails, because a shell with the wrong size still works. */
+  async resizeShell(attemptsLeft = 3): Promise<void> {
+    const shell = this.#shell;
+    try {
+      await shell?.resize(this.#size.cols, this.#size.rows);
+    } catch (thrown) {
+      if (this.#shell !== shell) return;
+      if (attemptsLeft > 1) return this.resizeShell(attemptsLeft - 1);
+      this.printNotice(
+        `The shell was not told its new size, so lines may wrap wrongly: ${toWireError(thrown).message}`,
+      );
+    }
   }
 
   /** Kills the shell with everything in it, and ends the streams of all pages. */

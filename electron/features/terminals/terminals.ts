@@ -26,6 +26,9 @@ const noError = null;
  */
 const deadNodeExitCodes: readonly (number | null)[] = [null, 129, 137, 143];
 
+/** How often a waiting terminal that is shown checks its node, because a slow engine can lose the node's start event. */
+const recheckMs = 3000;
+
 const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
 
 /** Keeps the profile of a node from printing its greeting. */
@@ -79,7 +82,8 @@ export class Terminals {
       opening.then((terminal) => this.#onceClosed(terminal, forget), forget);
     }
     const terminal = await opening;
-    await terminal.resize({ cols: request.cols, rows: request.rows });
+    // The page gets its screen without waiting for the engine.
+    void terminal.resize({ cols: request.cols, rows: request.rows });
     return terminal.info;
   }
 
@@ -104,7 +108,7 @@ export class Terminals {
   /** Returns whether a command is running in the foreground of a terminal, and which. */
   async getForegroundCommand(terminalId: string): Promise<{ busy: boolean; command: string }> {
     const terminal = this.#requireTerminal(terminalId);
-    if (terminal.state !== 'open') return { busy: false, command: '' };
+    if (terminal.state !== 'open' || terminal.typist.isIdle) return { busy: false, command: '' };
     const node = await this.#requireNode(terminal.lab, terminal.node);
     const command = await getForegroundCommand(this.#engine, node.id, terminalId);
     return { busy: command !== '', command };
@@ -186,13 +190,24 @@ export class Terminals {
       throw thrown;
     }
     if (terminal.state === 'waiting') terminal.printNotice(`${node} is not running. The shell opens when it starts.`);
+    this.#recheckWhileWaiting(terminal);
     return terminal;
   }
 
-  /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. */
-  async #startShell(terminal: Terminal): Promise<void> {
+  /** Looks after a terminal until it is closed, so that its shell does not depend on a single event. */
+  #recheckWhileWaiting(terminal: Terminal): void {
+    const recheck = async () => {
+      if (terminal.state === 'waiting' && terminal.isShown && (await this.#isNodeResponding(terminal)))
+        await this.#restartShell(terminal);
+      this.#recheckWhileWaiting(terminal);
+    };
+    if (terminal.state !== 'closed') setTimeout(() => void recheck(), recheckMs).unref();
+  }
+
+  /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. Returns whether it has started one. */
+  async #startShell(terminal: Terminal): Promise<boolean> {
     const node = await this.#requireNode(terminal.lab, terminal.node);
-    if (node.state !== 'running' || terminal.state !== 'waiting') return;
+    if (node.state !== 'running' || terminal.state !== 'waiting') return false;
     const size = terminal.size;
     let attached: AttachedProcess;
     try {
@@ -207,15 +222,16 @@ export class Terminals {
         },
       });
     } catch (thrown) {
-      if (toWireError(thrown).code === 'node/not-running') return;
+      if (toWireError(thrown).code === 'node/not-running') return false;
       throw thrown;
     }
     // In the meantime the terminal was closed, or another event has started a shell.
-    if (terminal.state !== 'waiting') return await attached.kill();
+    if (terminal.state !== 'waiting') return await attached.kill().then(() => false);
     terminal.connectShell(attached, (exitCode) => void this.#onShellExit(terminal, node.since, exitCode));
     this.shells.onShellOpened(terminal, node.id);
     // The page may have resized the terminal while the shell was starting.
-    if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
+    if (terminal.size !== size) void terminal.resizeShell();
+    return true;
   }
 
   /**
@@ -236,15 +252,17 @@ export class Terminals {
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
     // The node may have restarted already, so try a new shell at once. But if it only seems to have kept running, check
     // first that it responds, because the engine would otherwise print its own error in place of a shell.
-    if (seemsToHaveKeptRunning && !(await this.#isNodeResponding(node.id))) return;
+    if (seemsToHaveKeptRunning && !(await this.#isNodeResponding(terminal))) return;
     await this.#restartShell(terminal);
   }
 
-  async #isNodeResponding(nodeId: string): Promise<boolean> {
-    return await this.#engine.exec(nodeId, ['true'], { timeoutMs: 10_000 }).then(
-      ({ exitCode }) => exitCode === 0,
-      () => false,
-    );
+  async #isNodeResponding({ lab, node }: Terminal): Promise<boolean> {
+    return await this.#requireNode(lab, node)
+      .then(({ id, state }) => (state === 'running' ? this.#engine.exec(id, ['true'], { timeoutMs: 10_000 }) : null))
+      .then(
+        (result) => result?.exitCode === 0,
+        () => false,
+      );
   }
 
   /**
@@ -253,17 +271,15 @@ export class Terminals {
   async #restartShell(terminal: Terminal): Promise<void> {
     if (terminal.state !== 'waiting') return;
     try {
-      await this.#startShell(terminal);
+      // This is printed before the prompt, since output of the shell arrives in a later turn of the event loop.
+      if (await this.#startShell(terminal)) terminal.printNotice(`${terminal.node} is running. This is a new shell.`);
     } catch (thrown) {
       const error = toWireError(thrown);
       // Keep waiting if there is no engine (`handleEngineReady` tries again), or if the node is being replaced (the new
       // node's start event tries again).
       if (error.code !== 'engine/unreachable' && !this.#labsBeingReplaced.has(terminal.lab))
         await terminal.close(error);
-      return;
     }
-    // This is printed before the prompt, since output of the shell arrives in a later turn of the event loop.
-    if (isOpen(terminal)) terminal.printNotice(`${terminal.node} is running. This is a new shell.`);
   }
 
   /** Subscribes to the engine's events, unless a subscription is active. */
@@ -310,9 +326,4 @@ export class Terminals {
     if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
     throw nodes.length === 0 ? createUnknownLabError(lab) : createNoSuchNodeError(lab, node, nodes);
   }
-}
-
-/** This is a function, since TypeScript would otherwise assume that an earlier check of the state still holds. */
-function isOpen(terminal: Terminal): boolean {
-  return terminal.state === 'open';
 }

@@ -115,7 +115,8 @@ export class DockState {
   }
 
   /**
-   * Shows and focuses the first shell on a node, or a new one if there is none.
+   * Shows and focuses the first shell on a node, or a new one if there is none. A tab whose shell has ended gets a new
+   * one.
    * @param excludedKeys the shells that must not be reused
    */
   openShell(node: string, excludedKeys: readonly string[] = []): ShellSession {
@@ -123,14 +124,15 @@ export class DockState {
     if (existing === undefined) return this.openNewShell(node);
     this.selectTab(existing.key);
     const session = this.sessions.get(existing.key) ?? this.#createSession(existing.key, node);
+    session.reopenIfEnded();
     session.focus();
     return session;
   }
 
-  /** Lists the keys of a node's shells in which a program runs, such as psql. A shell that cannot be asked is idle. */
+  /** Lists the keys of a node's shells in which a program runs, such as psql. One that cannot be asked may be busy. */
   async listBusyShells(node: string): Promise<readonly string[]> {
     const keys = this.#storedTabs.shells.filter((shell) => shell.node === node).map(({ key }) => key);
-    const commands = await Promise.all(keys.map((key) => this.#findRunningCommand(key)));
+    const commands = await Promise.all(keys.map((key) => this.#findRunningCommand(key).catch(() => '')));
     return keys.filter((_, index) => commands[index] !== null);
   }
 
@@ -138,8 +140,8 @@ export class DockState {
     const session = this.sessions.get(key);
     const terminalId = session?.state === 'open' || session?.state === 'waiting' ? session.terminalId : null;
     if (terminalId === null) return null;
-    const result = await this.client.call('terminal.busy', { terminalId }).catch(() => null);
-    return result?.busy === true ? result.command : null;
+    const result = await this.client.call('terminal.busy', { terminalId });
+    return result.busy ? result.command : null;
   }
 
   /** Opens another shell on a node. */
@@ -192,7 +194,7 @@ export class DockState {
     const session = this.sessions.get(key);
     const terminalId = session?.terminalId ?? null;
     if (session !== undefined && terminalId !== null && (session.state === 'open' || session.state === 'waiting')) {
-      const command = await this.#findRunningCommand(key);
+      const command = await this.#findRunningCommand(key).catch(() => null);
       if (command !== null) {
         const isConfirmed = await this.app.questions.confirm({
           title: words.title(session.node),

@@ -9,6 +9,7 @@ import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalOptionValues } from './terminal-options.svelte.ts';
 import { isUserInput } from './user-input.ts';
+import { dockWords } from './words.ts';
 
 /**
  * The state of a shell session:
@@ -30,8 +31,16 @@ export interface ShellSessionCallbacks {
 
 const scrollbackLines = 10_000;
 
-/** How long a typed command waits for a node's shell, which opens a moment after the node has started. */
-const shellReopenTimeoutMs = 10_000;
+/** How long a button's command waits for its shell. Any later, it would surprise the user. */
+const commandTimeoutMs = 30_000;
+
+/** A button's command that waits for its shell. */
+interface PendingCommand {
+  readonly text: string;
+  readonly expiresAt: number;
+  /** To be called with null once it is typed, or with the reason why it is not. */
+  readonly settle: (failure: string | null) => void;
+}
 
 /** A search counts and highlights at most this many matches. */
 export const highlightLimit = 1000;
@@ -57,7 +66,7 @@ export class ShellSession {
   #shouldFocusOnMount = false;
   #isDisposed = false;
   #queuedInput: string[] = [];
-  #pendingCommand: { readonly text: string; readonly expiresAt: number } | null = null;
+  readonly #pendingCommands: PendingCommand[] = [];
 
   constructor(
     private readonly client: BackendClient,
@@ -166,22 +175,50 @@ export class ShellSession {
       if (this.#isDisposed) return;
       this.#error = toWireError(thrown);
       this.#state = 'failed';
+      this.#dropCommands();
     }
   }
 
+  /** Opens a new shell if the last one has exited, e.g. with its node, or could not be opened. */
+  reopenIfEnded(): void {
+    if (this.#state === 'closed' || this.#state === 'failed') void this.connect();
+  }
+
   /**
-   * Adopts the shell's state as the backend reports it, attaches to the shell's stream, and types a pending command
-   * unless that command has expired.
+   * Adopts the shell's state as the backend reports it, attaches to the shell's stream, and types what has waited for
+   * it.
    */
   #applyInfo(info: TerminalInfo): void {
     this.#info = info;
     this.#title = info.title;
     this.#state = info.state;
     if (info.state !== 'closed' && this.#stream === null) this.#attach(info.terminalId);
-    if (info.state !== 'open' || this.#pendingCommand === null) return;
-    const { text, expiresAt } = this.#pendingCommand;
-    this.#pendingCommand = null;
-    if (Date.now() < expiresAt) this.sendInput(text);
+    if (info.state === 'closed') return this.#dropCommands();
+    if (info.state === 'open') this.#typeCommands();
+    for (const text of this.#queuedInput.splice(0)) this.sendInput(text);
+  }
+
+  #typeCommands(): void {
+    for (const { text, expiresAt, settle } of this.#pendingCommands.splice(0)) {
+      // The timer of a hidden page, or of a computer that has slept, fires late.
+      const isInTime = Date.now() < expiresAt;
+      if (isInTime) this.sendInput(text);
+      settle(isInTime ? null : dockWords.shell.openedLate);
+    }
+  }
+
+  /** Gives up the commands that wait, with the shell's state as the reason. */
+  #dropCommands(): void {
+    const words = dockWords.shell;
+    const reasons: Record<ShellSessionState, string> = {
+      opening: words.stillOpening,
+      waiting: words.notRunning(this.node),
+      away: words.backendDisconnected,
+      failed: this.#error?.message ?? words.openFailed,
+      closed: words.closed,
+      open: words.closed,
+    };
+    for (const { settle } of this.#pendingCommands.splice(0)) settle(reasons[this.#state]);
   }
 
   /**
@@ -195,7 +232,7 @@ export class ShellSession {
     else this.#state = 'closed';
   }
 
-  /** Connects the terminal to the shell's stream, and sends the input that was queued. */
+  /** Connects the terminal to the shell's stream. */
   #attach(terminalId: string): void {
     // The stream starts by replaying the whole screen, so clear the terminal first.
     this.terminal.reset();
@@ -211,7 +248,6 @@ export class ShellSession {
         else if (error === null) this.#state = 'closed';
       },
     );
-    for (const text of this.#queuedInput.splice(0)) this.sendInput(text);
   }
 
   #showOutput(bytes: Uint8Array): void {
@@ -232,12 +268,19 @@ export class ShellSession {
   }
 
   /**
-   * Like `sendInput`, but if the node is not running yet, it waits for the node's shell to open. For commands that a
-   * button types.
+   * Types a button's command as soon as the shell is open. Resolves with null once it is typed, or with a sentence that
+   * says why it was not.
    */
-  sendCommand(text: string): void {
-    if (this.#state === 'waiting') this.#pendingCommand = { text, expiresAt: Date.now() + shellReopenTimeoutMs };
-    else this.sendInput(text);
+  sendCommand(text: string): Promise<string | null> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => this.#dropCommands(), commandTimeoutMs);
+      const settle = (failure: string | null) => {
+        clearTimeout(timer);
+        resolve(failure);
+      };
+      this.#pendingCommands.push({ text, expiresAt: Date.now() + commandTimeoutMs, settle });
+      if (this.#state === 'open' && this.#stream !== null) this.#typeCommands();
+    });
   }
 
   #resize(cols: number, rows: number): void {
@@ -250,6 +293,7 @@ export class ShellSession {
   /** Removes the terminal from the page. The shell keeps running in its node. */
   dispose(): void {
     this.#isDisposed = true;
+    this.#dropCommands();
     this.#unsubscribeFromInfo();
     this.#stream?.detach();
     this.#stream = null;
