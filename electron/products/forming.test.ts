@@ -6,7 +6,8 @@ import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { buildSamplePlanInput, runningSampleListing, sampleNodeNames } from '../../test/fakes/products/plans.ts';
 import { buildViewWithLinkFaults, linkFaultBetween } from '../../test/fakes/shared/linked.ts';
 import { cluster, database } from '../../test/fakes/shared/replicas.ts';
-import { buildForming } from '../core/forming/forming-view.ts';
+import { FormingMemory } from '../core/forming/forming-memory.ts';
+import { buildForming, type FormingState } from '../core/forming/forming-view.ts';
 import { planPaused } from '../core/forming/paused-plan.ts';
 import type { Progress } from '../core/forming/progress.ts';
 import type { TypedCommand } from '../core/forming/typed-commands.ts';
@@ -43,23 +44,40 @@ function plan(kind: string, view: LabView) {
   return planPaused({ ...lab, recipe, view, pendingNodes: sampleNodeNames }, findFounder(view.databases[0]));
 }
 
-function form(kind: string, view: LabView, progress: Partial<Progress> = {}) {
+function read(kind: string, view: LabView, progress: Partial<Progress> = {}): FormingState {
   const empty = {
     passedProbes: new Set<string>(),
     tokens: new Map(),
     values: new Map(),
     typedCommands: [],
     firewallRules: [],
+    busyNodes: [],
   };
   const state = {
     statusCommand: 'status',
     nodesWithoutReplica: [],
     strayEntry: null,
     startingNodes: [],
+    heldSteps: [],
+    silence: null,
     progress: { ...empty, ...progress },
   };
-  return buildForming({ ...state, plan: plan(kind, view) }, view);
+  return { ...state, plan: plan(kind, view) };
 }
+
+const form = (kind: string, view: LabView, progress: Partial<Progress> = {}) =>
+  buildForming(read(kind, view, progress), view);
+
+/** Returns a function that shows what a watch would, when it has read this at that second. */
+function watch(kind: string) {
+  const memory = new FormingMemory();
+  return (second: number, view: LabView, progress: Partial<Progress> = {}) => {
+    const forming = buildForming(memory.update(read(kind, view, progress), view, second * 1000), view);
+    return { ...forming, done: forming?.steps.filter(({ isDone }) => isDone).length };
+  };
+}
+
+const unobserved = { kind: 'unknown', answers: false, asking: true } as const;
 
 describe.for([...recipes.keys()])('%s, formed by hand', (kind) => {
   it('has steps for every node, each with a command and an explanation, and none that creates a container', () => {
@@ -70,6 +88,17 @@ describe.for([...recipes.keys()])('%s, formed by hand', (kind) => {
     ).toEqual([]);
     expect(guide.filter(({ node, commands }) => commands.some((command) => command.node !== node))).toEqual([]);
     expect(steps.filter((step) => ['image', 'networks', 'nodes', 'copy'].includes(step.kind))).toEqual([]);
+  });
+
+  it('offers nothing, and unticks nothing, however long a member is silent', () => {
+    const show = watch(kind);
+    const { done } = show(0, buildView({ 'node-1': {} }));
+    const silent = buildView({ 'node-1': unobserved });
+    show(1, silent);
+    const forming = show(600, silent);
+    expect(forming).toMatchObject({ done, isUncertain: true, next: { kind: 'wait' } });
+    expect(forming.next?.explanation).toContain('cannot see node-1');
+    expect(forming.nodes?.[0]).toEqual({ node: 'node-1', state: 'unknown' });
   });
 });
 
@@ -111,6 +140,52 @@ it('has the token in the next command, and nowhere else', () => {
     token: { from: 'node-1', expiresAt: 5000 },
   });
   expect(JSON.stringify({ ...forming, next: { ...forming?.next, command: '' } })).not.toContain(token.slice(0, 20));
+});
+
+it('does not advise starting a node whose state is unknown', () => {
+  const view = buildView();
+  const nodes = view.nodes.map((node) => ({ ...node, state: 'unreachable' as const }));
+  const forming = form('microovn', { ...view, nodes });
+  expect(forming?.next.kind).toBe('wait');
+  expect(forming?.steps.filter(({ isDone }) => isDone)).toEqual([]);
+});
+
+describe('a join that has used its token', () => {
+  const before = buildView({ 'node-1': {} });
+  const member = { name: 'node-1', address: '', role: 'voter', status: null, facts: [], ...observed };
+  const halfIn: LabView = {
+    ...before,
+    members: [member, { ...member, name: 'node-2', role: 'PENDING' }],
+    warnings: [{ code: 'member/pending', node: 'node-2', message: '' }],
+  };
+  const joining = { done: 2, next: { kind: 'wait' }, nodes: [{}, { state: 'joining' }, {}] };
+
+  it('only goes forward, however slow it is, and although an earlier attempt has failed', () => {
+    const show = watch('microovn');
+    const typedCommands = [failure('node-2', 'microovn cluster join x', 'Error: odd')];
+    expect(show(0, before, { ...withToken, typedCommands }).done).toBe(2);
+    for (const [second, view, busyNodes] of [
+      [1, before, []],
+      [2, halfIn, ['node-2']],
+      [100, halfIn, ['node-2']],
+      [101, halfIn, []],
+    ] as const) {
+      const forming = show(second, view, { typedCommands, busyNodes });
+      expect(forming).toMatchObject(joining);
+      expect(forming.mistake).toBeUndefined();
+    }
+  });
+
+  it('is shown as such to a page that has just opened', () => {
+    expect(watch('microovn')(0, halfIn, { busyNodes: ['node-2'] })).toMatchObject(joining);
+  });
+
+  it('needs a new token once its command has ended without a member', () => {
+    const show = watch('microovn');
+    show(0, before, withToken);
+    show(1, before);
+    expect(show(8, before)).toMatchObject({ done: 1, next: { title: 'Create a token for node-2' } });
+  });
 });
 
 it('replaces a token whose text it has not seen', () => {

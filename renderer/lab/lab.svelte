@@ -78,7 +78,8 @@
   const { dock, actions, drills, tests, nodeTasks, menus, keys, walkthrough, recording, challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
   const formingTasks = new FormingTasks(shell, lab.name, {
-    typeInto: services.typeInto,
+    typeAndWait: (node, keys) => services.typeAndWait(node, keys),
+    listBusyShells: (node) => dock.listBusyShells(node),
     applyRemedy: (remedy) => new RemedyRunner(shell).apply(lab.name, remedy),
   });
   services.origin.createEffects();

@@ -12,7 +12,7 @@ export interface FormingStep {
   readonly subject: string;
   /** The product's command, with masked secrets. A value that does not exist yet is a name in capitals. */
   readonly shown: string;
-  /** Whether its result was observed. */
+  /** Whether its result was observed, and is not known to be gone. */
   readonly isDone: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface NextStep extends Omit<FormingStep, 'isDone'> {
   /**
    * - `step`: a step of the plan, whose `id` is in `Forming.steps`.
    * - `repair`: a command that removes the cause of a mistake.
-   * - `wait`: every step is done, but a node has not arrived yet. The command shows the product's status.
+   * - `wait`: no step is due now, e.g. while a node is on its way. The command shows the product's status.
    * - `start`, `reset`: Quorate's own action. The command runs on the user's computer, and `reset` erases the node.
    */
   readonly kind: 'step' | 'repair' | 'wait' | 'start' | 'reset';
@@ -34,7 +34,7 @@ export interface NextStep extends Omit<FormingStep, 'isDone'> {
 /** How far a node has come on its way into the cluster. */
 export interface NodeJoin {
   readonly node: string;
-  readonly state: 'outside' | 'token-issued' | 'joining' | 'refused' | 'member' | 'own-cluster';
+  readonly state: 'outside' | 'token-issued' | 'joining' | 'refused' | 'member' | 'own-cluster' | 'unknown';
   /** The product's word for a joining node, e.g. `PENDING` or `learner`. */
   readonly word?: string;
   /** Set if it will only use the databases of other nodes. */
@@ -64,6 +64,8 @@ export interface Forming {
   readonly isAddition: boolean;
   readonly steps: readonly FormingStep[];
   readonly next: NextStep;
+  /** Set while it is not known which step is due, because a node is silent or half way in. `next` is then a wait. */
+  readonly isUncertain?: true;
   readonly nodes: readonly NodeJoin[];
   readonly mistake?: JoinMistake;
 }

@@ -28,8 +28,8 @@ export interface FormingStep {
 export interface NextStep {
   /**
    * `step` is one of the steps, `repair` removes the cause of a mistake, and `wait` shows the status while a node is on
-   * its way. With `start` and `reset`, the command is one of `quorate`, and runs on your computer. `reset` erases the
-   * node.
+   * its way, or cannot be seen. With `start` and `reset`, the command is one of `quorate`, and runs on your computer.
+   * `reset` erases the node.
    */
   readonly kind: 'step' | 'repair' | 'wait' | 'start' | 'reset';
   /** E.g. `Join node-2`. */
@@ -46,8 +46,8 @@ export interface NextStep {
 export interface NodeJoin {
   /** E.g. `node-2`. */
   readonly node: string;
-  /** `own-cluster`: it was bootstrapped too. */
-  readonly state: 'outside' | 'token-issued' | 'joining' | 'refused' | 'member' | 'own-cluster';
+  /** `own-cluster`: it was bootstrapped too. `unknown`: Quorate cannot see it at the moment. */
+  readonly state: 'outside' | 'token-issued' | 'joining' | 'refused' | 'member' | 'own-cluster' | 'unknown';
   /** The product's word for a joining node, e.g. `PENDING` or `learner`. Missing if it has none. */
   readonly word?: string;
 }

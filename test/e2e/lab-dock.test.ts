@@ -1,8 +1,10 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
+import { buildKeystrokes } from '../../shared/walkthrough/terminal-keys.ts';
 import { history } from './lab/history.ts';
-import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';
+import { labView } from './lab/views.ts';
+import { healthy, nodeOn, openScreen, openView, typed } from './lab/screen.ts';
 import { lab } from './shell/stage.ts';
 
 test('shells survive tab switches and a reload, and input goes to one or to all of them', async ({ page }) => {
@@ -167,4 +169,25 @@ test('the command history shows the newest change, and each command has its own 
   await expect(entries.first().locator('.command .took').first()).toHaveText('0.41 s');
   await expect(entries.first().locator('.command .took').last()).toHaveText('1.50 s');
   await expect(entries.nth(1).locator('.took')).toHaveText(/^0\.78 s\s*for all 3$/);
+});
+
+test('Run types into a new shell if the last one has ended, and says why if it cannot type', async ({ page }) => {
+  const step = { id: 'join', title: 'Join node-3', node: 'node-3', subject: 'node-3', shown: 'join', isDone: false };
+  const next = { ...step, kind: 'step', explanation: '', command: 'join' } as const;
+  const forming = { isAddition: true, steps: [step], next, nodes: [{ node: 'node-3', state: 'outside' }] } as const;
+  const server = await openView(page, { ...labView(healthy), forming });
+  await openShell(page, 'node-3');
+  await expect(page.locator('.pane.left')).toContainText('root@node-3');
+  server.exitShells();
+  await expect(page.getByText('This shell has exited.')).toBeVisible();
+  const run = page.getByRole('button', { name: 'Run', exact: true });
+
+  server.answers['terminal.open'] = () => Promise.reject({ code: 'engine/unreachable', message: 'No response.' });
+  await run.click();
+  await expect(page.getByText('The command was not typed on node-3')).toBeVisible();
+  await expect(run).toBeEnabled();
+  delete server.answers['terminal.open'];
+  await run.click();
+  await expect.poll(() => typed(server)).toEqual([`node-3: ${buildKeystrokes('join', true)}`]);
+  await expect(page.getByRole('tab', { name: 'node-3' })).toHaveCount(1);
 });

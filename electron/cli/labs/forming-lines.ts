@@ -17,6 +17,8 @@ export function formatNextStep({ name, forming }: Pick<LabView, 'name' | 'formin
     where,
     '',
     ...next.command.split('\n'),
-    ...(isOwnAction(next) ? [] : ['', `${quoteRemedy(name, { do: 'finish', form: true })} runs all remaining steps.`]),
+    ...(isOwnAction(next) || forming.isUncertain === true
+      ? []
+      : ['', `${quoteRemedy(name, { do: 'finish', form: true })} runs all remaining steps.`]),
   ];
 }

@@ -16,6 +16,9 @@ const timeoutSeconds = 5;
 /** Prints the exit code and output of each argument. `timeout` exits with 124, which is no answer. */
 const script = `for line; do output=$(timeout ${timeoutSeconds} bash -c "$line" 2>/dev/null </dev/null); printf '%s %s\\0' $? "$output"; done`;
 
+/** Whether a line of `ps` is that of a shell that asks questions, and so has them among its arguments. */
+export const isAskingProcess = (commandLine: string): boolean => commandLine.includes(script);
+
 /** Asks each running node its questions in a single exec. A node that does not respond leaves them unanswered. */
 export async function askNodes(
   engine: Pick<NodeAccess, 'exec'>,

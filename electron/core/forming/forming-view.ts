@@ -7,6 +7,7 @@ import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts
 import { isStepDone, listNeededValues, type Progress } from './progress.ts';
 import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
+import { describeSilence, listUnobservedNodes } from './silence.ts';
 import type { StrayEntry } from './stray-entry.ts';
 import { formatMainCommand } from '../steps/command-line.ts';
 
@@ -21,15 +22,32 @@ export interface FormingState {
   readonly strayEntry: StrayEntry | null;
   /** The nodes whose last step was done a moment ago, so that their servers may still be starting. */
   readonly startingNodes: readonly string[];
+  /** The ids of the steps that were done, and whose result is not known to be gone. */
+  readonly heldSteps: readonly string[];
+  /** Why the latest read has failed, if nodes were silent. The plan and its progress are then from an earlier one. */
+  readonly silence: string | null;
+}
+
+/** Returns the sentence that says which nodes Quorate cannot see, or null if it sees all. */
+export function findSilence({ silence }: FormingState, view: LabView): string | null {
+  const nodes = listUnobservedNodes(view);
+  return nodes.length > 0 ? describeSilence(nodes) : silence;
+}
+
+/** Lists the steps that remain to be done. A token that a running join has used up is not among them. */
+export function listOpenSteps(state: FormingState, view: LabView): readonly GuidedCommands[] {
+  const isTokenInUse = ({ readToken, subject }: GuidedCommands) =>
+    readToken !== undefined && state.progress.busyNodes.includes(subject) && isHalfMember(view, subject);
+  return listMissingSteps(state, view).filter((step) => !state.heldSteps.includes(step.id) && !isTokenInUse(step));
 }
 
 /**
- * Lists the steps that remain. A step counts as open again if a later one needs its output, and that is lost, as for a
- * token that was printed where Quorate could not see it.
+ * Lists the steps whose result is not to be seen now. A step is among them again if a later one needs its output, and
+ * that is lost, as for a token that was printed where Quorate could not see it.
  */
-export function listOpenSteps({ plan, progress }: FormingState, view: LabView): readonly GuidedCommands[] {
+export function listMissingSteps({ plan, progress }: FormingState, view: LabView): readonly GuidedCommands[] {
   const isDown = (node: string) =>
-    view.nodes.some((one) => one.name === node && one.state !== 'running' && !one.outside);
+    view.nodes.some((one) => one.name === node && !['running', 'unreachable'].includes(one.state) && !one.outside);
   const undone = plan.guide.filter((step) => !isStepDone(step, view, progress.passedProbes) && !isDown(step.subject));
   // Values are only read for the steps that can come next.
   const lostValues = (hasBegun(view, plan.founder) ? undone : undone.slice(0, 1))
@@ -75,7 +93,7 @@ export function listWaitingNodes(state: FormingState, view: LabView): readonly s
 
 /** Whether every step's result exists, and every node has arrived. */
 export const isFormed = (state: FormingState, view: LabView): boolean =>
-  listOpenSteps(state, view).length === 0 && listArrivingNodes(state.plan, view).length === 0;
+  listMissingSteps(state, view).length === 0 && listArrivingNodes(state.plan, view).length === 0;
 
 /** Describes how far a lab has formed, and what to do next. Returns null once it is formed. */
 export function buildForming(state: FormingState, view: LabView): Forming | null {
@@ -83,7 +101,14 @@ export function buildForming(state: FormingState, view: LabView): Forming | null
   const { plan, progress } = state;
   const openSteps = listOpenSteps(state, view);
   const mask = createMask(plan, progress.values);
-  const mistake = findMistake({ ...state, view, openSteps, waitingNodes: listWaitingNodes(state, view) });
+  const silence = findSilence(state, view);
+  const changingNodes = listMissingSteps(state, view).flatMap((step) => (openSteps.includes(step) ? [] : step.subject));
+  const found = findMistake({ ...state, view, openSteps, waitingNodes: listWaitingNodes(state, view) });
+  // A join that is under way looks like one that has stopped half way, and may be making up for an earlier failure.
+  const isPremature = ({ kind, node }: FoundMistake) =>
+    (kind === 'stuck' && silence !== null) ||
+    (kind !== 'second-cluster' && [...changingNodes, ...progress.busyNodes].includes(node));
+  const mistake = found === null || isPremature(found) ? null : found;
   const toStep = (step: GuidedCommands): FormingStep => {
     const { id, title, node, subject } = step;
     return {
@@ -95,16 +120,37 @@ export function buildForming(state: FormingState, view: LabView): Forming | null
       isDone: !openSteps.includes(step),
     };
   };
-  const next = chooseNext(state, view, openSteps, mistake);
+  const wait = findUncertainWait(state, { silence, changingNode: changingNodes[0] });
+  const next = wait ?? chooseNext(state, view, openSteps, mistake);
   return {
+    ...(wait !== null && { isUncertain: true }),
     isAddition: plan.isAddition,
     steps: plan.guide.map(toStep),
     next: { ...next, shown: mask(next.shown) },
     nodes: plan.nodes.map((node) =>
-      describeJoin(state, view, node, { mistake, hasOpenStep: openSteps.some(({ subject }) => subject === node) }),
+      describeJoin(state, view, node, {
+        mistake,
+        hasOpenStep: openSteps.some(({ subject }) => subject === node),
+        isChanging: changingNodes.includes(node),
+      }),
     ),
     ...(mistake !== null && { mistake: maskMistake(mistake, mask) }),
   };
+}
+
+/** Returns the wait that takes the place of any step while it is not known which one is due, or else null. */
+function findUncertainWait(
+  { plan, statusCommand: command }: FormingState,
+  { silence, changingNode }: { readonly silence: string | null; readonly changingNode: string | undefined },
+): NextStep | null {
+  const node = plan.founder;
+  if (silence !== null) {
+    const [subject = node] = plan.nodes;
+    return buildCommandStep('wait', 'Wait for the nodes', { node, subject, explanation: silence, command });
+  }
+  if (changingNode === undefined) return null;
+  const explanation = `${changingNode} is not a working member yet. This command shows the cluster.`;
+  return buildCommandStep('wait', `Wait for ${changingNode}`, { node, subject: changingNode, explanation, command });
 }
 
 /** Describes a lab whose steps cannot be planned or read now. Returns null if no node is left to set up. */
@@ -124,11 +170,14 @@ export function buildWaitingForming(
   const names = isAddition
     ? pendingNodes
     : view.nodes.filter((one) => one.auxiliary === undefined).map(({ name }) => name);
+  const toState = (name: string) =>
+    hasJoined(view, name) ? 'member' : listUnobservedNodes(view).includes(name) ? 'unknown' : 'outside';
   return {
     isAddition,
+    isUncertain: true,
     steps: [],
     next: buildCommandStep('wait', 'Wait for the cluster', { node, subject, explanation, command }),
-    nodes: names.map((name) => ({ node: name, state: hasJoined(view, name) ? 'member' : 'outside' })),
+    nodes: names.map((name) => ({ node: name, state: toState(name) })),
   };
 }
 
@@ -150,17 +199,23 @@ function describeJoin(
   { plan, progress, nodesWithoutReplica }: FormingState,
   view: LabView,
   node: string,
-  { mistake, hasOpenStep }: { readonly mistake: FoundMistake | null; readonly hasOpenStep: boolean },
+  {
+    mistake,
+    hasOpenStep,
+    isChanging,
+  }: { readonly mistake: FoundMistake | null; readonly hasOpenStep: boolean; readonly isChanging: boolean },
 ): NodeJoin {
   if (hasOwnCluster(view, node)) return { node, state: 'own-cluster' };
   const isArriving = listArrivingNodes(plan, view).includes(node);
   const isClient = view.nodes.some(({ name, client }) => name === node && client === true) && !hasOpenStep;
   if ((hasJoined(view, node) || isClient) && !isArriving && findJoiningWord(view, node) === null)
     return { node, state: 'member' };
+  if (listUnobservedNodes(view).includes(node)) return { node, state: 'unknown' };
   const tokenStep = plan.guide.find(({ id, subject }) => subject === node && progress.tokens.has(id));
   const token = tokenStep && { from: tokenStep.node, expiresAt: progress.tokens.get(tokenStep.id)?.expiresAt ?? null };
   const word = findJoiningWord(view, node);
-  const state = mistake?.node === node ? 'refused' : word !== null ? 'joining' : token ? 'token-issued' : 'outside';
+  const isJoining = word !== null || isChanging || hasJoined(view, node);
+  const state = mistake?.node === node ? 'refused' : isJoining ? 'joining' : token ? 'token-issued' : 'outside';
   return {
     node,
     state,

@@ -2,15 +2,18 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Forming } from '../../../shared/model/forming.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
+import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { FoundNode, FoundResources } from '../../engines/found-resources.ts';
 import { getAuxiliaryRole } from '../../engines/labels.ts';
 import { deriveLabSubnets } from '../../engines/subnets.ts';
 import { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import { PolledSource } from '../observers/polled-source.ts';
-import { findFounder, hasJoined, memberMarkerFile, shouldFormCluster } from '../recipes/by-hand.ts';
+import { findFounder, memberMarkerFile, shouldFormCluster } from '../recipes/by-hand.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { buildWaitingForming, isFormed, type FormingState, listOverdueNodes } from './forming-view.ts';
+import { buildWaitingForming, isFormed, type FormingState } from './forming-view.ts';
+import { FormingMemory } from './forming-memory.ts';
+import { listUnobservedNodes, refuseSilence } from './silence.ts';
 import { planPaused } from './paused-plan.ts';
 import { readMarkers, readProgress } from './progress.ts';
 import { isJoinedByHand } from './typed-commands.ts';
@@ -28,11 +31,11 @@ export interface WatchedLab {
 
 type Engine = Pick<NodeAccess, 'exec'>;
 
-/** How long a node may take to become a member after its last step. A single inspection waits that long. */
-const startMs = 7000;
-
 /** A read that takes longer is shown as a wait. A quicker one would only make the card flicker. */
 const slowReadMs = 2000;
+
+const isOutside = ({ nodes }: LabView, node: string): boolean =>
+  nodes.some(({ name, outside }) => name === node && outside === true);
 
 /** Lists the nodes that the user makes members. */
 export const listNodesJoinedByHand = ({ nodes }: FoundResources): readonly FoundNode[] =>
@@ -41,7 +44,8 @@ export const listNodesJoinedByHand = ({ nodes }: FoundResources): readonly Found
 /**
  * Reads how far the user has formed a lab. Returns null if no node is left to set up.
  * @param markers by container id, whether a node has completed its setup. The call adds those that it reads
- * @throws LabError if the recipe refuses to add a node now
+ * @throws LabError 'source/silent' if that depends on a node that Quorate cannot see, 'node/not-running' if no node
+ *   can be asked, and others if the recipe refuses to add a node now
  */
 export async function readFormingState(
   engine: Engine,
@@ -59,16 +63,27 @@ export async function readFormingState(
   const isAnySetUp =
     nodes.some(({ id }) => markers.get(id) === true) ||
     nodes.length < resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null).length;
-  const isOutside = (node: string) => view.nodes.some(({ name, outside }) => name === node && outside === true);
   const pendingNodes = nodes
-    .filter(({ id, node }) => !(markers.get(id) ?? (isAnySetUp && !isOutside(node))))
+    .filter(({ id, node }) => !(markers.get(id) ?? (isAnySetUp && !isOutside(view, node))))
     .map(({ node }) => node);
+  if (pendingNodes.length === 0) return null;
+  refuseSilence(listUnobservedNodes(view));
+  if (!isAnySetUp && nodes.every(({ id }) => !markers.has(id))) {
+    refuseSilence(nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
+    throw new LabError(
+      'node/not-running',
+      `No node of ${view.name} is running, so it is not known which steps are done.`,
+      {
+        fix: `Start the lab first: ${quoteRemedy(view.name, { do: 'start', nodes: nodes.map(({ node }) => node) })}`,
+      },
+    );
+  }
   const { request } = view;
   const subnets = deriveLabSubnets(
     resources,
     recipe.networks(request).map(({ role }) => role),
   );
-  if (pendingNodes.length === 0 || subnets === null) return null;
+  if (subnets === null) return null;
   // The nodes exist, so no step that names an image is left.
   const otherImages = new Map(recipe.auxiliaryImages?.map((folder) => [folder, '']));
   const lab = { recipe, request, subnets, image: '', otherImages, resources, view, pendingNodes };
@@ -91,6 +106,8 @@ export async function readFormingState(
     nodesWithoutReplica,
     strayEntry,
     startingNodes: [],
+    heldSteps: [],
+    silence: null,
   };
 }
 
@@ -134,15 +151,14 @@ export async function markAsFormed(
 export class FormingWatch extends PolledSource {
   #lab: WatchedLab | null = null;
   #state: FormingState | null = null;
-  /** For each node that should be a member by now: since when that is so. */
-  #doneSince = new Map<string, Millis>();
-  /** Why the recipe cannot plan the join now. */
+  #memory = new FormingMemory();
+  /** Why the steps cannot be planned or read now. */
   #refusal: string | null = null;
   #hasRead = false;
   #hasFormed = false;
   #followedSince: Millis = 0;
   #isChangedByRun = false;
-  readonly #markers = new Map<string, boolean>();
+  #markers = new Map<string, boolean>();
 
   constructor(
     private readonly context: {
@@ -167,8 +183,8 @@ export class FormingWatch extends PolledSource {
   }
 
   /**
-   * Describes a lab whose steps are not known, although a node may still have to join, or returns null. Without it, a
-   * script would take the lab for formed.
+   * Describes a lab whose steps are not known, although a node is known to have some left, or returns null. Without it,
+   * a script would take the lab for formed.
    */
   describeUnknownSteps(view: LabView): Forming | null {
     const isSlow = !this.#hasRead && this.context.now() - this.#followedSince > slowReadMs;
@@ -176,7 +192,7 @@ export class FormingWatch extends PolledSource {
     if (this.#lab === null || this.#state !== null || reason === null) return null;
     const { recipe, resources } = this.#lab;
     const pendingNodes = listNodesJoinedByHand(resources)
-      .filter(({ id, node }) => !(this.#markers.get(id) ?? hasJoined(view, node)))
+      .filter(({ id, node }) => !(this.#markers.get(id) ?? !isOutside(view, node)))
       .map(({ node }) => node);
     const isAddition = shouldFormCluster(view.request) || [...this.#markers.values()].includes(true);
     return buildWaitingForming(view, { pendingNodes, isAddition, reason, statusCommand: getStatusCommand(recipe) });
@@ -196,6 +212,7 @@ export class FormingWatch extends PolledSource {
     if (this.#lab === null) this.#followedSince = this.context.now();
     this.#lab = lab;
     this.#isChangedByRun = false;
+    this.#setState(this.#state);
     if (!this.#hasRead) void this.poll();
   }
 
@@ -205,35 +222,46 @@ export class FormingWatch extends PolledSource {
     this.#state = null;
     this.#isChangedByRun = true;
     this.#hasRead = false;
-    this.#markers.clear();
+    this.#refusal = null;
+    this.#markers = new Map();
+    this.#memory = new FormingMemory();
+  }
+
+  #setState(state: FormingState | null): void {
+    this.#state = state && this.#lab && this.#memory.update(state, this.#lab.view, this.context.now());
   }
 
   protected override async pollOnce(): Promise<void> {
     const lab = this.#lab;
     if (lab === null) return;
-    const { engine, now } = this.context;
+    const { engine } = this.context;
+    const markers = this.#markers;
+    // A slow read can outlast a whole run, and is then about nodes that no longer exist.
+    const isOutdated = () => markers !== this.#markers;
     try {
-      const state = await readFormingState(engine, lab, { markers: this.#markers, earlier: this.#state ?? undefined });
-      if (this.#lab === null) return;
+      const state = await readFormingState(engine, lab, { markers, earlier: this.#state ?? undefined });
+      if (isOutdated()) return;
       const isComplete =
         state !== null && lab.view.nodes.every((node) => node.state === 'running') && isFormed(state, lab.view);
       if (isComplete) {
         await markAsFormed(engine, lab, state.plan.nodes);
-        this.#markers.clear();
+        if (isOutdated()) return;
+        for (const { id, node } of lab.resources.nodes) if (state.plan.nodes.includes(node)) markers.set(id, true);
         if (!this.closed) this.context.onFormed();
       }
-      const doneNodes = state === null ? [] : listOverdueNodes(state, lab.view);
-      this.#doneSince = new Map(doneNodes.map((node) => [node, this.#doneSince.get(node) ?? now()]));
-      const startingNodes = doneNodes.filter((node) => now() - (this.#doneSince.get(node) ?? 0) < startMs);
-      this.#state = state && { ...state, startingNodes };
+      this.#setState(state);
       this.#hasFormed = state === null || isComplete || state.plan.isAddition;
       this.#refusal = null;
+      this.#hasRead = true;
     } catch (error) {
-      // The cluster cannot take a node now, e.g. without a quorum. Its warnings say why, and the last plan stays.
+      // Nodes are silent, or the cluster cannot take a node now, e.g. without a quorum. The last plan stays.
       if (!(error instanceof LabError)) throw error;
+      if (isOutdated()) return;
+      const silence = error.code === 'source/silent' ? error.message : null;
+      this.#setState(this.#state && { ...this.#state, silence });
       this.#refusal = error.message;
+      this.#hasRead ||= silence === null;
     }
-    this.#hasRead = this.#lab !== null;
   }
 
   protected override getPollIntervalMs(): number {
@@ -248,7 +276,8 @@ export class FormingWatch extends PolledSource {
         plan?.guide.map(({ id }) => id),
         Object.values(progress ?? {}).map(toJson),
         this.#state?.strayEntry?.server.id,
-        this.awaitsArrival,
+        this.#state?.heldSteps,
+        this.#state?.startingNodes,
         this.#hasRead,
         this.#refusal,
       )

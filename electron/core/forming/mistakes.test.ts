@@ -39,6 +39,7 @@ const findAfterFailures = (...times: readonly number[]) =>
         at,
       })),
       firewallRules: [],
+      busyNodes: [],
     },
     strayEntry: null,
     view,

@@ -10,6 +10,15 @@ import { readProgress, type Progress } from './progress.ts';
 const view = buildViewWithLinkFaults([database([replica(1)])], []);
 const nodes = [{ id: '1', node: 'node-1', state: 'running' }] as unknown as readonly FoundNode[];
 
+/** Returns a node that answers each question by its program, with an exit code and the output. All others fail. */
+const answerWith =
+  (answers: Readonly<Record<string, string>>): NodeAccess['exec'] =>
+  async (_, argv) => {
+    const lines = argv.slice(argv.indexOf('ask') + 1);
+    const stdout = lines.map((line) => `${answers[line.split(' ')[0] ?? ''] ?? '1 '}\0`).join('');
+    return { exitCode: 0, stdout, stderr: '', timedOut: false };
+  };
+
 /** Reads the progress of a step that issues a token for node-2. Without `earlier`, the cluster lists that token. */
 function read(expiresAt: number | null, { at = view.at, earlier }: { at?: number; earlier?: Progress } = {}) {
   const step: GuidedCommands = {
@@ -24,9 +33,8 @@ function read(expiresAt: number | null, { at = view.at, earlier }: { at?: number
     probe: nodeCommand('node-1', 'tool', 'list-tokens'),
     readToken: (text) => ({ text, expiresAt }),
   };
-  // The probe is the node's first question. 124 is the exit code of a question that has timed out.
-  const stdout = earlier === undefined ? '0 abc\0' : '124 \0';
-  const exec: NodeAccess['exec'] = async () => ({ exitCode: 0, stdout, stderr: '', timedOut: false });
+  // 124 is the exit code of a question that has timed out.
+  const exec = answerWith({ tool: earlier === undefined ? '0 abc' : '124 ' });
   const plan = { isAddition: true, founder: 'node-1', nodes: ['node-2'], steps: [], guide: [step] };
   return readProgress({ exec }, nodes, { plan, view: { ...view, at }, earlier });
 }
@@ -46,4 +54,23 @@ it('remembers a token while its node does not answer, but only until it expires'
   const earlier = await read(expiresAt);
   expect((await read(expiresAt, { earlier })).passedProbes).toEqual(new Set(['token']));
   expect(await read(expiresAt, { earlier, at: expiresAt })).toMatchObject(notIssued);
+});
+
+function readJoin(answers: Readonly<Record<string, string>>) {
+  const commands = [{ ...nodeCommand('node-1', 'tool', 'cluster', 'join'), isMain: true as const }];
+  const step = { id: 'join', subject: 'node-1', node: 'node-1', commands, isDone: () => false };
+  const guide = [step as unknown as GuidedCommands];
+  const plan = { isAddition: true, founder: 'node-2', nodes: ['node-1'], steps: [], guide };
+  return readProgress({ exec: answerWith(answers) }, nodes, { plan, view });
+}
+
+it.each([
+  ['/usr/bin/perl /usr/bin/tool cluster join abc', ['node-1']],
+  ['tool cluster list', []],
+])('tells from the process `%s` whether a join is running', async (process, busyNodes) => {
+  expect(await readJoin({ ps: `0 init\n${process}` })).toMatchObject({ busyNodes });
+});
+
+it('calls no step open if its node answers nothing', async () => {
+  await expect(readJoin({ cat: '124 ' })).rejects.toMatchObject({ code: 'source/silent' });
 });

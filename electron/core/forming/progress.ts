@@ -2,11 +2,12 @@ import type { NodeAccess } from '../../engines/node-access.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { hasJoined, memberMarkerFile, hasOwnCluster } from '../recipes/by-hand.ts';
-import { formatCommandLine } from '../steps/command-line.ts';
+import { formatCommandLine, formatMainCommand } from '../steps/command-line.ts';
 import type { NodeCommand } from '../steps/step.ts';
-import { askNodes } from './ask-nodes.ts';
+import { askNodes, isAskingProcess } from './ask-nodes.ts';
 import { listCommands, type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts';
-import { parseTypedCommands, printTypedCommandsLine, type TypedCommand } from './typed-commands.ts';
+import { refuseSilence } from './silence.ts';
+import { listLeadingWords, parseTypedCommands, printTypedCommandsLine, type TypedCommand } from './typed-commands.ts';
 import type { IssuedToken } from '../steps/guide-step.ts';
 
 /** What the nodes show of a paused plan, beside the lab's view. */
@@ -21,6 +22,8 @@ export interface Progress {
   readonly typedCommands: readonly TypedCommand[];
   /** The rules that drop or reject packets, as `iptables -S` prints them. */
   readonly firewallRules: readonly { readonly node: string; readonly rule: string }[];
+  /** The nodes in which the command of one of their own open steps is running, whoever has started it. */
+  readonly busyNodes: readonly string[];
 }
 
 type Engine = Pick<NodeAccess, 'exec'>;
@@ -49,6 +52,7 @@ export function listNeededValues(commands: readonly NodeCommand[]): readonly str
 /**
  * Runs the probes of a paused plan, and reads the values that its remaining steps need.
  * @param earlier stands in for the probes that get no answer, so that a slow node unticks no step
+ * @throws LabError 'source/silent' if a running node answers nothing
  */
 export async function readProgress(
   engine: Engine,
@@ -92,7 +96,17 @@ export async function readProgress(
     node,
     line: `iptables -S | grep -E '^-A (INPUT|OUTPUT) .*-j (DROP|REJECT)'`,
   }));
-  const answers = await askNodes(engine, nodes, [...probes, ...records, ...rules]);
+  const processLists = nodes
+    .filter(({ node }) => plan.guide.some((step) => step.subject === node && !isStepDone(step, view, new Set())))
+    .map(({ node }) => ({ node, line: 'ps -eww -o args=' }));
+  const answers = await askNodes(engine, nodes, [...probes, ...records, ...rules, ...processLists]);
+  const isRunning = (name: string) => nodes.some(({ node, state }) => node === name && state === 'running');
+  refuseSilence(
+    records
+      .filter((question) => !answers.has(question))
+      .map(({ node }) => node)
+      .filter(isRunning),
+  );
   const typedCommands = records
     .flatMap((question) => parseTypedCommands(question.node, answers.get(question) ?? ''))
     .toSorted((a, b) => a.at - b.at);
@@ -128,5 +142,17 @@ export async function readProgress(
   const firewallRules = rules.flatMap((question) =>
     (answers.get(question)?.split('\n') ?? []).map((rule) => ({ node: question.node, rule })),
   );
-  return { passedProbes, tokens, values, typedCommands, firewallRules };
+  const busyNodes = processLists
+    .filter((list) => openSteps.some((step) => step.node === list.node && isAtWork(step, answers.get(list) ?? '')))
+    .map(({ node }) => node);
+  return { passedProbes, tokens, values, typedCommands, firewallRules, busyNodes };
+}
+
+/** Whether the output of `ps` has the command by which a node brings itself into the cluster. */
+function isAtWork({ node, subject, commands }: GuidedCommands, processes: string): boolean {
+  const main = commands.find(({ isMain }) => isMain === true);
+  const words = main === undefined || node !== subject ? [] : listLeadingWords(formatMainCommand(main, new Map()));
+  const hasWords = (line: string) => words.every((word) => line.split(/[^\w.-]+/).includes(word));
+  // A program without a subcommand, such as an interactive client, can be doing anything.
+  return words.length > 1 && processes.split('\n').some((line) => hasWords(line) && !isAskingProcess(line));
 }

@@ -63,6 +63,19 @@ export async function recordTypedCommand(
   }
 }
 
+/**
+ * Returns a command's program and subcommands, e.g. `microovn cluster join`, without what a user may type otherwise.
+ */
+export function listLeadingWords(line: string): readonly string[] {
+  const [program = '', ...args] = line
+    .replace(/^(?:… )?(?:runuser .*? -- )?/, '')
+    .split(' ')
+    .filter((word) => !word.startsWith('-'));
+  const subcommandCount = args.findIndex((word) => !/^[a-z][a-z_-]*$/.test(word));
+  const subcommands = args.slice(0, subcommandCount === -1 ? undefined : subcommandCount).slice(0, 2);
+  return program === '' ? [] : [program.replace(/.*\//, ''), ...subcommands];
+}
+
 /** The shell line that prints a node's records for {@link parseTypedCommands}. */
 export const printTypedCommandsLine = `cat ${recordFile}`;
 

@@ -31,7 +31,8 @@ export function pauseBeforeJoin(steps: readonly Step[]): readonly Step[] {
 /**
  * Plans `quorate finish --form`: the rest of the paused plan, without the steps whose result exists. Returns null if
  * the lab has no such plan.
- * @throws LabError 'input/invalid' if the user must first start, repair or erase a node
+ * @throws LabError 'input/invalid' if the user must first start, repair or erase a node, 'lab/busy' while the command of a
+ *   step is running, 'source/silent' if Quorate cannot see a node
  */
 export async function planRestOfForming(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
   const read = async () => {
@@ -56,6 +57,12 @@ export async function planRestOfForming(deps: RunsDeps, lab: string): Promise<Ru
 
 function buildRemainingSteps(state: FormingState, view: LabView): readonly Step[] {
   const { plan, progress } = state;
+  const [busyNode] = progress.busyNodes;
+  // Its unfinished work would be taken for the remains of a failed attempt, and be removed.
+  if (busyNode !== undefined)
+    throw new LabError('lab/busy', `The command of a step is still running on ${busyNode}.`, {
+      fix: 'Wait until it has ended, or interrupt it.',
+    });
   const forming = buildForming(state, view);
   const openSteps = listOpenSteps(state, view);
   const wasAttempted = ({ id, subject }: GuidedCommands) =>

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
+import { listUnobservedNodes, refuseSilence } from '../forming/silence.ts';
 import { hasJoined, shouldFormCluster } from '../recipes/by-hand.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
 import type { RunsDeps } from './deps.ts';
@@ -11,7 +12,7 @@ import type { RunPlan } from './run-plan.ts';
 /**
  * Plans `quorate member replace --step-by-step`: an empty node takes the place of the old one, and the user joins it.
  * As long as there is no cluster that the node could leave and join, it is deployed again like the others.
- * @throws LabError 'input/*' before anything is changed
+ * @throws LabError 'input/*' or 'source/silent' before anything is changed
  */
 export async function planReset(
   deps: RunsDeps,
@@ -24,6 +25,7 @@ export async function planReset(
   const exists = resources.nodes.some((container) => container.node === node);
   if (hasCluster || !exists || shouldFormCluster(request))
     return planReplace(deps, planner, lab, { node, force, isStepByStep: true });
+  if (view !== null) refuseSilence(listUnobservedNodes(view).filter((name) => name !== node));
   if (!force)
     throw new LabError('input/invalid', `No other node is a member, so what ${node} has exists nowhere else.`, {
       field: 'node',

@@ -16,14 +16,11 @@
   }
   let { forming, tasks }: Props = $props();
 
-  /** A command that neither succeeds nor fails visibly must not block the button for good. */
-  const busyLimitMs = 20_000;
-
   let isFolded = $state(false);
   let height = $state(0);
   let nextElement = $state<HTMLElement | null>(null);
-  /** The situation in which Run was pressed, or null. */
-  let ranIn = $state<string | null>(null);
+  /** The latest press of Run for a step, until its command may be run again. */
+  let press = $state.raw<{ readonly id: string; readonly mistakeAt: number | undefined } | null>(null);
 
   const { steps, next, mistake, nodes } = $derived(forming);
   const doneSteps = $derived(steps.filter(({ isDone }) => isDone));
@@ -32,19 +29,22 @@
   const progress = $derived(words.progress(doneSteps.length, steps.length));
   const isSecondCluster = $derived(nodes.some(({ state }) => state === 'own-cluster'));
   const situation = $derived(`${next.id} ${mistake?.at ?? ''}`);
-  const isBusy = $derived(ranIn === situation && next.kind !== 'wait');
+  // The mistake is hidden while another attempt runs, which is no reason to offer that attempt again.
+  const isBusy = $derived(press?.id === next.id && (mistake?.at === undefined || mistake.at === press.mistakeAt));
 
-  function run(): void {
+  async function run(): Promise<void> {
     if (isBusy) return;
-    ranIn = situation;
-    tasks.type(next, true);
+    const own = { id: next.id, mistakeAt: mistake?.at };
+    if (next.kind !== 'wait') press = own;
+    await tasks.run(next, () => press === own);
+    if (press === own) press = null;
   }
 
+  // A step that is offered again after another one, such as a second token, is not the one that was pressed.
   $effect(() => {
-    if (ranIn === null) return;
-    const timer = setTimeout(() => (ranIn = null), busyLimitMs);
-    return () => clearTimeout(timer);
+    if (next.kind !== 'wait' && next.id !== press?.id) press = null;
   });
+  $effect(() => () => (press = null));
 
   $effect(() => {
     void situation;
@@ -95,11 +95,11 @@
         <li class="mistake" class:severe={!isSecondCluster}><Mistake {mistake} isSevere={!isSecondCluster} /></li>
       {/if}
       <li class="next" aria-current="step" bind:this={nextElement}>
-        {#key next.id}<Next {next} {tasks} {isBusy} onRun={run} />{/key}
+        {#key next.id}<Next {next} {tasks} {isBusy} onRun={() => void run()} />{/key}
       </li>
       {@render rows(laterSteps)}
     </ol>
-    {#if next.kind !== 'reset'}
+    {#if next.kind !== 'reset' && forming.isUncertain !== true}
       <footer class="row">
         {#if mistake === undefined}<span class="grow sub t12">{words.byHandHint}</span>
         {:else}

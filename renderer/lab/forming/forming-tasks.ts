@@ -4,8 +4,14 @@ import { buildKeystrokes } from '../../../shared/walkthrough/terminal-keys.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import { formingWords as words } from './words.ts';
 
+/** A command that neither succeeds nor fails visibly must not block the button for good. */
+const resultTimeoutMs = 20_000;
+const busyPollMs = 5000;
+
 interface Dependencies {
-  readonly typeInto: (node: string, keys: string) => void;
+  /** Resolves with the key of the terminal, or with null after it has shown why it could not type. */
+  readonly typeAndWait: (node: string, keys: string) => Promise<string | null>;
+  readonly listBusyShells: (node: string) => Promise<readonly string[]>;
   readonly applyRemedy: (remedy: Remedy) => Promise<void>;
 }
 
@@ -17,9 +23,24 @@ export class FormingTasks {
     private readonly dependencies: Dependencies,
   ) {}
 
-  /** Types a step's command into the terminal of its node. */
-  type({ node, command }: NextStep, pressesEnter: boolean): void {
-    this.dependencies.typeInto(node, buildKeystrokes(command, pressesEnter));
+  /** Types a step's command into the terminal of its node, without Enter. */
+  type({ node, command }: NextStep): void {
+    void this.dependencies.typeAndWait(node, buildKeystrokes(command, false));
+  }
+
+  /**
+   * Runs a step's command in the terminal of its node. Resolves when it may be run again: it could not be typed, or it
+   * has ended a while ago.
+   * @param isAwaited whether the card still waits for the result
+   */
+  async run({ node, command }: NextStep, isAwaited: () => boolean): Promise<void> {
+    const key = await this.dependencies.typeAndWait(node, buildKeystrokes(command, true));
+    if (key === null) return;
+    for (let idleMs = 0; idleMs < resultTimeoutMs;) {
+      await new Promise((resolve) => setTimeout(resolve, busyPollMs));
+      if (!isAwaited()) return;
+      idleMs = (await this.dependencies.listBusyShells(node)).includes(key) ? 0 : idleMs + busyPollMs;
+    }
   }
 
   /** Starts or resumes the node that the next step needs. */

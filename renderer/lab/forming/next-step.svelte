@@ -32,7 +32,7 @@
 >
   <div class="body">
     {#if !isOwnAction(next)}
-      <button type="button" class="command" title={words.typeOnly(next.node)} onclick={() => tasks.type(next, false)}>
+      <button type="button" class="command" title={words.typeOnly(next.node)} onclick={() => tasks.type(next)}>
         <code><Unbroken text={next.shown} /></code><Icon icon={SquareTerminal} size={14} />
       </button>
     {/if}

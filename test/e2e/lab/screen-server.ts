@@ -151,6 +151,13 @@ export class ScreenServer {
     for (const [id, of] of this.#terminalTopics) this.#send({ t: 'value', id, value: { ...this.#info(of), state } });
   }
 
+  /** Ends the shells of all terminals, as the removal of their nodes does. */
+  exitShells(): void {
+    this.shells('closed');
+    for (const id of this.#streams.keys()) this.#send({ t: 'end', id, error: null });
+    this.#streams.clear();
+  }
+
   /** Prints text in a terminal. */
   print(terminalId: string, text: string): void {
     const terminal = this.terminals.get(terminalId);
