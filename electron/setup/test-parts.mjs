@@ -268,6 +268,7 @@ export const parts = [
   // busy.
   { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },
   { name: 'large-lab', files: 'endurance/large-lab', images: 'ovn' },
+  { name: 'busy-machine', files: 'e2e/busy-machine', images: 'ovn microovn net' },
   { name: 'soak', files: 'e2e/soak', images: 'ovn etcd patroni net' },
   // The layout tests need no containers, but would add five minutes to every commit.
   { name: 'layout', files: 'e2e/layout-* e2e/shell-look', images: '' },

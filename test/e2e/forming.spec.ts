@@ -36,8 +36,8 @@ test('one click starts a lab whose card forms the cluster, through a wrong token
   const next = card.locator('[aria-current="step"]');
   const slowly = { timeout: 90_000 };
   const run = async (title: string) => {
-    await expect(next).toContainText(`Next: ${title}`, slowly);
-    await next.getByRole('button', { name: 'Run', exact: true }).click();
+    const step = next.filter({ hasText: `Next: ${title}` });
+    await step.getByRole('button', { name: 'Run', exact: true }).click(slowly);
   };
   await expect(lab.verdict).toHaveText('No cluster yet', slowly);
   const alarms = new Set<string>();

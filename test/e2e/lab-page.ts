@@ -32,8 +32,8 @@ export class LabPage {
   }
 
   /** Waits until the lab is shown and healthy. */
-  async ready(): Promise<void> {
-    await expect(this.verdict).toHaveText('Can lose any 1 node', { timeout: 60_000 });
+  async ready(timeout = 60_000): Promise<void> {
+    await expect(this.verdict).toHaveText('Can lose any 1 node', { timeout });
   }
 
   /** Shows a node in the side panel. */

@@ -1,8 +1,8 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { sampleChoices } from '../runner/sample.ts';
 import { expect, freshName, test, useApp } from './app.ts';
+import { startBusyProcesses } from './busy.ts';
 import { LabPage } from './lab-page.ts';
 import { finished } from './runs.ts';
 import { listBreaks, logViews, playStory, storyRecipes } from './story.ts';
@@ -10,10 +10,8 @@ import { listBreaks, logViews, playStory, storyRecipes } from './story.ts';
 const app = useApp();
 const slow = { timeout: 180_000 };
 
-const burners: ChildProcess[] = [];
-test.afterEach(() => {
-  for (const burner of burners.splice(0)) burner.kill();
-});
+let stopBusyProcesses = (): void => undefined;
+test.afterEach(() => stopBusyProcesses());
 
 for (const recipe of sampleChoices('story', storyRecipes))
   for (const load of ['idle', 'busy'])
@@ -25,10 +23,7 @@ for (const recipe of sampleChoices('story', storyRecipes))
         await app.open(page, `/lab/${lab}`);
         await page.getByRole('switch', { name: 'Keep writing' }).click();
         await expect(new LabPage(page).strip).toContainText(/acknowledged\s*\d\d/, slow);
-        for (let count = load === 'busy' ? availableParallelism() : 0; count > 0; count--)
-          burners.push(
-            spawn(process.execPath, ['-e', 'for (const end = Date.now() + 1_200_000; Date.now() < end; );']),
-          );
+        stopBusyProcesses = startBusyProcesses(load === 'busy' ? availableParallelism() : 0, 1_200_000);
         for (const one of listBreaks(recipe))
           await test.step(one.name, () => playStory(app.client, page, lab, recipe, one));
       } finally {
