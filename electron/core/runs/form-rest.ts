@@ -31,8 +31,8 @@ export function pauseBeforeJoin(steps: readonly Step[]): readonly Step[] {
 /**
  * Plans `quorate finish --form`: the rest of the paused plan, without the steps whose result exists. Returns null if
  * the lab has no such plan.
- * @throws LabError 'input/invalid' if the user must first start, repair or erase a node, 'lab/busy' while the command of a
- *   step is running, 'source/silent' if Quorate cannot see a node
+ * @throws LabError 'input/invalid' if the user must first start, repair or erase a node, 'lab/busy' while the
+ *   command of a step is running, 'source/silent' if Quorate cannot see a node
  */
 export async function planRestOfForming(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
   const read = async () => {

@@ -26,7 +26,7 @@ const noError = null;
  */
 const deadNodeExitCodes: readonly (number | null)[] = [null, 129, 137, 143];
 
-/** How often a waiting terminal that is shown checks its node, because a slow engine can lose the node's start event. */
+/** How often a waiting terminal that is shown checks its node, because a slow engine can lose its start event. */
 const recheckMs = 3000;
 
 const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
@@ -204,7 +204,7 @@ export class Terminals {
     if (terminal.state !== 'closed') setTimeout(() => void recheck(), recheckMs).unref();
   }
 
-  /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. Returns whether it has started one. */
+  /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. Returns whether it did. */
   async #startShell(terminal: Terminal): Promise<boolean> {
     const node = await this.#requireNode(terminal.lab, terminal.node);
     if (node.state !== 'running' || terminal.state !== 'waiting') return false;
