@@ -176,6 +176,12 @@ describe('a join that has used its token', () => {
     }
   });
 
+  it('leaves a member a member, although that gets a new server', () => {
+    const { databases } = buildView({ 'node-1': {}, 'node-2': { kind: 'joining', leads: false } });
+    const members = [member, { ...member, name: 'node-2' }];
+    expect(form('microovn', { ...before, databases, members })?.nodes[1]?.state).toBe('member');
+  });
+
   it('is shown as such to a page that has just opened', () => {
     expect(watch('microovn')(0, halfIn, { busyNodes: ['node-2'] })).toMatchObject(joining);
   });

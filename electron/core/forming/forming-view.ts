@@ -206,7 +206,8 @@ function describeJoin(
   }: { readonly mistake: FoundMistake | null; readonly hasOpenStep: boolean; readonly isChanging: boolean },
 ): NodeJoin {
   if (hasOwnCluster(view, node)) return { node, state: 'own-cluster' };
-  const isArriving = listArrivingNodes(plan, view).includes(node);
+  // A product with a list of members can start a further server on one of them, e.g. when it gives it a vote.
+  const isArriving = view.members.length === 0 && listArrivingNodes(plan, view).includes(node);
   const isClient = view.nodes.some(({ name, client }) => name === node && client === true) && !hasOpenStep;
   if ((hasJoined(view, node) || isClient) && !isArriving && findJoiningWord(view, node) === null)
     return { node, state: 'member' };
