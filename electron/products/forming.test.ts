@@ -176,6 +176,12 @@ describe('a join that has used its token', () => {
     }
   });
 
+  it('is no mistake before its command is seen, but once it has stayed half way without one', () => {
+    const show = watch('microovn');
+    expect(show(0, halfIn, withToken)).toMatchObject(joining);
+    expect(show(7, halfIn, withToken).next?.kind).toBe('reset');
+  });
+
   it('leaves a member a member, although that gets a new server', () => {
     const { databases } = buildView({ 'node-1': {}, 'node-2': { kind: 'joining', leads: false } });
     const members = [member, { ...member, name: 'node-2' }];
@@ -220,6 +226,13 @@ it('tells a refused join as one mistake, and goes on with that node', () => {
 it.for(['microovn status', 'microovn cluster list', 'ls join'])('takes no failure of `%s` for a mistake', (text) => {
   const typedCommands = [failure('node-3', text, 'Error: Database is not yet initialized')];
   expect(form('microovn', buildView({ 'node-1': {} }), { typedCommands })?.mistake).toBeUndefined();
+});
+
+it('takes no refused query in the log of a waiting node for a failed join', () => {
+  const text = 'rest: GET /core/1.0/cluster: 503 Database is not yet initialized';
+  const line = { file: 'daemon', text, level: 'error', count: 1, firstAt: 1, lastAt: 1 } as const;
+  const evidence = [{ node: 'node-2', newLogLines: [line], changes: [] }];
+  expect(form('microovn', { ...buildView({ 'node-1': {} }), evidence }, withToken)?.mistake).toBeUndefined();
 });
 
 it('opens a firewall first, and resets a node whose daemon may still be joining', () => {

@@ -74,11 +74,12 @@ export function listArrivingNodes({ nodes }: PausedPlan, view: LabView): readonl
 const isOnItsWay = ({ kind, sync, connected }: Replica): boolean =>
   kind === 'joining' || (kind === 'standby' && (sync?.connected ?? connected) === false);
 
-/** Lists the nodes that should be members by now: they have no step left, or a server that is trying to join. */
+/** Lists the nodes that should be members by now: they have no step left, or are trying to join. */
 export function listOverdueNodes(state: FormingState, view: LabView): readonly string[] {
   const openSteps = listOpenSteps(state, view);
   const replicas = view.databases.flatMap((database) => database.replicas);
-  const isTrying = (name: string) => replicas.some((one) => one.node === name && one.answers && isOnItsWay(one));
+  const isTrying = (name: string) =>
+    isHalfMember(view, name) || replicas.some((one) => one.node === name && one.answers && isOnItsWay(one));
   return listArrivingNodes(state.plan, view).filter(
     (node) => isTrying(node) || openSteps.every(({ subject }) => subject !== node),
   );
@@ -102,7 +103,11 @@ export function buildForming(state: FormingState, view: LabView): Forming | null
   const openSteps = listOpenSteps(state, view);
   const mask = createMask(plan, progress.values);
   const silence = findSilence(state, view);
-  const changingNodes = listMissingSteps(state, view).flatMap((step) => (openSteps.includes(step) ? [] : step.subject));
+  const changingNodes = [
+    ...listMissingSteps(state, view).flatMap((step) => (openSteps.includes(step) ? [] : step.subject)),
+    // The view lists a new member before the next read finds its command.
+    ...state.startingNodes.filter((node) => isHalfMember(view, node) && !hasOwnCluster(view, node)),
+  ];
   const found = findMistake({ ...state, view, openSteps, waitingNodes: listWaitingNodes(state, view) });
   // A join that is under way looks like one that has stopped half way, and may be making up for an earlier failure.
   const isPremature = ({ kind, node }: FoundMistake) =>

@@ -4,7 +4,11 @@ import type { FailureExplanation, NodeCommand } from '../../../core/steps/step.t
  * Translates a hard-to-understand error of a MicroOVN command into an explanation with a fix, or returns null for an
  * unknown error.
  */
-export function explainMicroovnError(output: string, { node }: NodeCommand): FailureExplanation | null {
+export function explainMicroovnError(output: string, { node, words }: NodeCommand): FailureExplanation | null {
+  // Until a node has joined, its daemon logs this for every query. A bootstrap or a join never fails for that reason.
+  const formsCluster = words.includes('bootstrap') || words.includes('join');
+  if (!formsCluster && /Database is not yet initialized/.test(output))
+    return { message: `${node} is not a member of a cluster yet.` };
   const explanations: readonly (readonly [RegExp, FailureExplanation])[] = [
     [
       // MicroOVN prints `CoreTokenRecord not found` for a used, an unknown and a deleted token alike.
@@ -49,7 +53,6 @@ export function explainMicroovnError(output: string, { node }: NodeCommand): Fai
         fix: `\`microovn cluster remove ${node}\` on ${node}, then retry.`,
       },
     ],
-    [/Database is not yet initialized/, { message: `${node} is not a member of a cluster yet.` }],
     [
       /join attempts were unsuccessful/,
       { message: `${node} could not reach any member at the addresses in its token.` },
