@@ -26,6 +26,8 @@ export function describeSeparateClusters(lab: VerdictInput, ofDatabases: Verdict
 export function describeUnformedCluster(lab: VerdictInput, verdict: Verdict): Verdict | null {
   if (lab.forming === undefined || lab.state === 'forming') return null;
   const { nodes, next, isAddition } = lab.forming;
+  // A silent node may be a member.
+  if (listNodesIn(lab, 'unknown').length > 0) return null;
   const members = listNodesIn(lab, 'member');
   const hasLinkFault = lab.networks?.some(({ links = [] }) => links.length > 0) === true;
   const hasLostOperation = lab.databases.some(

@@ -7,7 +7,7 @@ import { type GuidedCommands, type PausedPlan, hasBegun } from './paused-plan.ts
 import { isStepDone, listNeededValues, type Progress } from './progress.ts';
 import { createMask, formatShownCommand, formatTypedText } from './typed-text.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
-import { describeSilence, listUnobservedNodes } from './silence.ts';
+import { describeSilence, listUnobservedMembers } from './silence.ts';
 import type { StrayEntry } from './stray-entry.ts';
 import { formatMainCommand } from '../steps/command-line.ts';
 
@@ -30,7 +30,7 @@ export interface FormingState {
 
 /** Returns the sentence that says which nodes Quorate cannot see, or null if it sees all. */
 export function findSilence({ silence }: FormingState, view: LabView): string | null {
-  const nodes = listUnobservedNodes(view);
+  const nodes = listUnobservedMembers(view);
   return nodes.length > 0 ? describeSilence(nodes) : silence;
 }
 
@@ -176,7 +176,7 @@ export function buildWaitingForming(
     ? pendingNodes
     : view.nodes.filter((one) => one.auxiliary === undefined).map(({ name }) => name);
   const toState = (name: string) =>
-    hasJoined(view, name) ? 'member' : listUnobservedNodes(view).includes(name) ? 'unknown' : 'outside';
+    hasJoined(view, name) ? 'member' : listUnobservedMembers(view).includes(name) ? 'unknown' : 'outside';
   return {
     isAddition,
     isUncertain: true,
@@ -216,7 +216,7 @@ function describeJoin(
   const isClient = view.nodes.some(({ name, client }) => name === node && client === true) && !hasOpenStep;
   if ((hasJoined(view, node) || isClient) && !isArriving && findJoiningWord(view, node) === null)
     return { node, state: 'member' };
-  if (listUnobservedNodes(view).includes(node)) return { node, state: 'unknown' };
+  if (listUnobservedMembers(view).includes(node)) return { node, state: 'unknown' };
   const tokenStep = plan.guide.find(({ id, subject }) => subject === node && progress.tokens.has(id));
   const token = tokenStep && { from: tokenStep.node, expiresAt: progress.tokens.get(tokenStep.id)?.expiresAt ?? null };
   const word = findJoiningWord(view, node);

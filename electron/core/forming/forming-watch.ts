@@ -13,7 +13,7 @@ import { findFounder, memberMarkerFile, shouldFormCluster } from '../recipes/by-
 import type { Recipe } from '../recipes/recipe.ts';
 import { buildWaitingForming, isFormed, type FormingState } from './forming-view.ts';
 import { FormingMemory } from './forming-memory.ts';
-import { listUnobservedNodes, refuseSilence } from './silence.ts';
+import { listUnobservedMembers, refuseSilence } from './silence.ts';
 import { planPaused } from './paused-plan.ts';
 import { readMarkers, readProgress } from './progress.ts';
 import { isJoinedByHand } from './typed-commands.ts';
@@ -67,7 +67,7 @@ export async function readFormingState(
     .filter(({ id, node }) => !(markers.get(id) ?? (isAnySetUp && !isOutside(view, node))))
     .map(({ node }) => node);
   if (pendingNodes.length === 0) return null;
-  refuseSilence(listUnobservedNodes(view));
+  refuseSilence(listUnobservedMembers(view));
   if (!isAnySetUp && nodes.every(({ id }) => !markers.has(id))) {
     refuseSilence(nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
     throw new LabError(

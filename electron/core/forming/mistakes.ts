@@ -10,7 +10,7 @@ import type { FailureExplanation } from '../steps/step.ts';
 import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
 import { type Progress } from './progress.ts';
 import { formatShownCommand } from './typed-text.ts';
-import type { TypedCommand } from './typed-commands.ts';
+import { listLeadingWords, type TypedCommand } from './typed-commands.ts';
 import type { StrayEntry } from './stray-entry.ts';
 
 /** A mistake, and what it takes to get out of it. Its texts are not masked. */
@@ -141,18 +141,6 @@ function findAttemptedStep(
     candidates.find((step) => step.node !== step.subject && typedWords.includes(step.subject)) ??
     candidates.find((step) => step.node === node && !namesOtherNode)
   );
-}
-
-/**
- * Returns a command's program and subcommands, e.g. `microovn cluster join`, without what a user may type otherwise.
- */
-function listLeadingWords(line: string): readonly string[] {
-  const [program = '', ...args] = (line.replace(/^(?:… )?(?:runuser .*? -- )?/, '').split(' ') ?? []).filter(
-    (word) => !word.startsWith('-'),
-  );
-  const subcommandCount = args.findIndex((word) => !/^[a-z][a-z_-]*$/.test(word));
-  const subcommands = args.slice(0, subcommandCount === -1 ? undefined : subcommandCount).slice(0, 2);
-  return program === '' ? [] : [program.replace(/.*\//, ''), ...subcommands];
 }
 
 /**

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
@@ -20,7 +21,7 @@ const answerWith =
   };
 
 /** Reads the progress of a step that issues a token for node-2. Without `earlier`, the cluster lists that token. */
-function read(expiresAt: number | null, { at = view.at, earlier }: { at?: number; earlier?: Progress } = {}) {
+function read(expiresAt: number | null, { earlier, ...changes }: Partial<LabView> & { earlier?: Progress } = {}) {
   const step: GuidedCommands = {
     id: 'token',
     result: 'Add node-2',
@@ -36,7 +37,7 @@ function read(expiresAt: number | null, { at = view.at, earlier }: { at?: number
   // 124 is the exit code of a question that has timed out.
   const exec = answerWith({ tool: earlier === undefined ? '0 abc' : '124 ' });
   const plan = { isAddition: true, founder: 'node-1', nodes: ['node-2'], steps: [], guide: [step] };
-  return readProgress({ exec }, nodes, { plan, view: { ...view, at }, earlier });
+  return readProgress({ exec }, nodes, { plan, view: { ...view, ...changes }, earlier });
 }
 
 const notIssued = { passedProbes: new Set(), tokens: new Map(), values: new Map() };
@@ -54,6 +55,11 @@ it('remembers a token while its node does not answer, but only until it expires'
   const earlier = await read(expiresAt);
   expect((await read(expiresAt, { earlier })).passedProbes).toEqual(new Set(['token']));
   expect(await read(expiresAt, { earlier, at: expiresAt })).toMatchObject(notIssued);
+});
+
+it('does not offer a remembered token again once its node is listed as a member', async () => {
+  const earlier = await read(null);
+  expect(await read(null, { earlier, members: [{ name: 'node-2' }] as never })).toMatchObject(notIssued);
 });
 
 function readJoin(answers: Readonly<Record<string, string>>) {

@@ -122,7 +122,12 @@ export async function readProgress(
             output,
             typedCommands.map((one) => one.output),
           );
-    const token = output === undefined ? earlier?.tokens.get(id) : readIssued();
+    // A join uses up its token even if it fails later, so only the cluster can say that the token is still good.
+    const remembered = earlier?.tokens.get(id);
+    const mayBeUsed =
+      view.members.some(({ name, node }) => (node ?? name) === probe.step.subject) ||
+      typedCommands.some(({ text }) => remembered?.text != null && text.includes(remembered.text));
+    const token = output !== undefined ? readIssued() : mayBeUsed ? null : remembered;
     if (token != null && (token.expiresAt ?? Infinity) > view.at) {
       tokens.set(id, token);
       const name = commands.findLast(({ capture }) => capture !== undefined)?.capture?.name;

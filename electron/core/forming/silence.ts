@@ -1,17 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { isUnobserved } from '../../../shared/model/observed.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
+import { listUnobservedNodes } from '../recipes/no-response.ts';
 
-/** Lists the nodes of which it is not known now whether they run, or which servers they have. */
-export const listUnobservedNodes = ({ nodes, databases }: LabView): readonly string[] =>
-  nodes
-    .filter(({ name, state, auxiliary, answers }) => {
-      const replicas = databases.flatMap((database) => database.replicas).filter(({ node }) => node === name);
-      const isSilent = state === 'running' && [answers, ...replicas].some(isUnobserved);
-      return auxiliary === undefined && (state === 'unreachable' || isSilent);
-    })
-    .map(({ name }) => name);
+/** Lists the unobserved nodes that may be members. */
+export const listUnobservedMembers = ({ nodes, databases }: LabView): readonly string[] =>
+  listUnobservedNodes({ nodes: nodes.filter(({ auxiliary }) => auxiliary === undefined), databases });
 
 /** Returns the sentence that says why no step is offered. @param nodes not empty */
 export const describeSilence = (nodes: readonly string[]): string =>

@@ -9,12 +9,10 @@ type ObservedLab = Pick<LabView, 'nodes' | 'databases'>;
 /** Lists the nodes whose state the engine does not report, or that run and have a server that is unobserved. */
 export const listUnobservedNodes = ({ nodes, databases }: ObservedLab): readonly string[] =>
   nodes
-    .filter(
-      ({ name, state }) =>
-        state === 'unreachable' ||
-        (state === 'running' &&
-          databases.some(({ replicas }) => replicas.some((one) => one.node === name && isUnobserved(one)))),
-    )
+    .filter(({ name, state, answers }) => {
+      const replicas = databases.flatMap((database) => database.replicas).filter(({ node }) => node === name);
+      return state === 'unreachable' || (state === 'running' && [answers, ...replicas].some(isUnobserved));
+    })
     .map(({ name }) => name);
 
 /**

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
-import { listUnobservedNodes, refuseSilence } from '../forming/silence.ts';
+import { listUnobservedMembers, refuseSilence } from '../forming/silence.ts';
 import { hasJoined, shouldFormCluster } from '../recipes/by-hand.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
 import type { RunsDeps } from './deps.ts';
@@ -25,7 +25,7 @@ export async function planReset(
   const exists = resources.nodes.some((container) => container.node === node);
   if (hasCluster || !exists || shouldFormCluster(request))
     return planReplace(deps, planner, lab, { node, force, isStepByStep: true });
-  if (view !== null) refuseSilence(listUnobservedNodes(view).filter((name) => name !== node));
+  if (view !== null) refuseSilence(listUnobservedMembers(view).filter((name) => name !== node));
   if (!force)
     throw new LabError('input/invalid', `No other node is a member, so what ${node} has exists nowhere else.`, {
       field: 'node',

@@ -29,11 +29,14 @@ function showForming(warnings: readonly Warning[], { hasJoinFailed = false } = {
       values: new Map(),
       typedCommands: hasJoinFailed ? [failure] : [],
       firewallRules: [],
+      busyNodes: [],
     },
     statusCommand: 'tool status',
     nodesWithoutReplica: [],
     strayEntry: null,
     startingNodes: [],
+    heldSteps: [],
+    silence: null,
   };
   const context = { observers: { formingWatch: { state } } } as unknown as PassContext;
   return withRootCauses(withForming({ ...lab, warnings }, context));

@@ -34,7 +34,11 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const isNotWorkingYet =
     waitingNodes.length > 0 && !hasWorked && listObstacles(listWriteRequirements(plainView), []).length > 0;
   const members = forming.nodes.filter((one) => one.state === 'member').map(({ node }) => node);
+  const isJoinUnderWay = state.progress.busyNodes.length > 0 || state.startingNodes.length > 0;
   const isUnfinished = (warning: Warning) =>
+    // A new voter counts towards the quorum before it can vote.
+    (warning.code === 'lab/at-risk' && isJoinUnderWay) ||
+    (warning.code === 'member/pending' && state.progress.busyNodes.includes(warning.node ?? '')) ||
     isAboutWaitingNode(warning, isNotWorkingYet ? [...waitingNodes, ...members] : waitingNodes) ||
     (isNotWorkingYet && warning.node === undefined && hasTrait(warning, 'effect'));
   // Its address only looks like that of a node whose container is gone.
@@ -74,8 +78,9 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
 
 function adviseWayOut(
   lab: string,
-  { next: { kind, title, node, command } }: Forming,
+  { next: { kind, title, node, command }, isUncertain }: Forming,
 ): Pick<Warning, 'fix' | 'remedies'> {
+  if (isUncertain === true) return {};
   if (kind === 'repair') return advise(lab, title, { do: 'type', node, command });
   if (kind === 'reset') return { fix: `Save what you need from it, then reset it: \`${command}\`` };
   return advise(lab, 'Go on with the next step, or run all that remain', { do: 'finish', form: true });

@@ -21,10 +21,11 @@ test('the file stays if there is no leader to join, or if the older image would 
   expect(adapt(kicked, [cluster(['up', 'up', 'cut'])], [{ name: 'node-3', hasOlderImage: true }])).toBe(kicked);
 });
 
-test('a second MicroOVN cluster is only replaced if it also has OVN databases of its own', () => {
+test('a second MicroOVN cluster is replaced unless it is seen to share the OVN databases', () => {
   const foreign: Warning = { ...kicked, code: 'replica/foreign', database: 'cluster' };
   const withForeignReplica = (id: string) => database([replica(1), replica(3, { foreign: true })], { id });
-  expect(adapt(foreign, [withForeignReplica('cluster'), database([replica(1)])]).remedies).toBeUndefined();
+  expect(adapt(foreign, [withForeignReplica('cluster'), database([replica(3)])]).remedies).toBeUndefined();
+  expect(adapt(foreign, [withForeignReplica('cluster'), database([replica(1)])])).toBe(foreign);
   expect(adapt(foreign, [withForeignReplica('cluster'), withForeignReplica('nb')])).toBe(foreign);
 });
 

@@ -97,7 +97,14 @@ function explainSecondCluster(warning: Warning, { observations }: AdviceContext)
   const hasSecondOvnDatabase = observations.databases.some(
     ({ id, replicas }) => id !== clusterDatabase.id && replicas.some(({ foreign }) => foreign === true),
   );
-  if (hasSecondOvnDatabase) return null;
+  // The lack of a second OVN database proves nothing, since a bootstrap creates those last.
+  const sharesOvn =
+    observations.logical?.chassis.some(({ hostname }) => hostname === node) === true ||
+    observations.databases.some(
+      ({ id, replicas }) =>
+        id !== clusterDatabase.id && replicas.some((one) => one.node === node && one.votes === true),
+    );
+  if (hasSecondOvnDatabase || !sharesOvn) return null;
   return {
     code,
     node,
