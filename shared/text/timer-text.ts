@@ -18,7 +18,9 @@ function describeValue({ name, valueMs, defaultMs, isObserved, nodes }: ChangedT
   return `${name} ${isObserved ? 'is' : 'was deployed as'} ${formatTimer(valueMs)}${where} instead of ${formatTimer(defaultMs)}`;
 }
 
-function describeRemedy({ setting, command }: ChangedTimer): string | null {
+function describeRemedy({ valueMs, setting, command }: ChangedTimer): string | null {
+  // A timer that could not be read may well have its default.
+  if (valueMs === null) return null;
   if (setting !== undefined) return `deploy with \`--set ${setting}\``;
   return command === undefined ? null : `run \`${command.line}\` on ${command.on}`;
 }

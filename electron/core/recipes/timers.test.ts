@@ -38,8 +38,8 @@ test.each([
   expect(await describe(values, deployedSeconds)).toEqual(expected);
 });
 
-test('says that a timer without a setting could not be read', async () => {
-  expect(await describe([], 3, { setting: 'none' })).toEqual([expect.stringContaining('ttl could not be read')]);
+test('says that a timer without a setting could not be read, and gives no advice', async () => {
+  expect(await describe([], 3, { setting: 'none' })).toEqual(['The timer ttl could not be read (default: 30 s).']);
 });
 
 test.each([

@@ -59,7 +59,7 @@ export const drillWords = {
     storedUnacknowledged: (count: number) => `${formatCountWithNoun(count, 'write')} stored without acknowledgement`,
     canaryNote: (database: string, node: string, intervalMs: number) =>
       `${database}, from ${node} every ${intervalMs} ms`,
-    timersTitle: 'Changed timers',
+    timersTitle: 'Timers',
     canaryTitle: 'Canary',
     canarySummary: (acknowledged: number, failed: number) => `${acknowledged} acknowledged, ${failed} failed`,
     noTime: '–',
