@@ -1,4 +1,4 @@
-import { getDowntimeMs, type ExperimentView } from '../model/experiment.ts';
+import { getDowntimeMs, type ExperimentView, type NodeSilence } from '../model/experiment.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /** Formats a duration with its unit, e.g. `22 ms` or `16.7 s`. */
@@ -24,7 +24,7 @@ export function describeExperimentVerdict({ verdict, writes, why }: ExperimentVi
  * write that was acknowledged and not lost.
  */
 export function listExperimentFindings(view: ExperimentView): readonly string[] {
-  const { writes, gaps, clients, readFrom } = view;
+  const { writes, gaps, clients, readFrom, unobserved = [] } = view;
   if (view.verdict === null) return [];
   const { unknown: unknownCount, unknownPresent: unknownPresentCount, refusedPresent: refusedPresentCount } = writes;
   const gapsMs = gaps.map(getDowntimeMs);
@@ -42,8 +42,9 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
         : `Lost: ${count} writes from ${node}, acknowledged between ${formatExperimentTime(from)} and ${formatExperimentTime(to)}.`,
     ),
     gaps.length === 0
-      ? 'Writes never stopped for more than a second.'
+      ? `Writes ${unobserved.length > 0 ? 'were never seen to stop' : 'never stopped'} for more than a second.`
       : `Writes ${view.lost.length > 0 ? 'stopped or were lost' : 'stopped'} for ${formatExperimentDuration(totalGapMs)}${longestGapText}.`,
+    ...describeSilences(unobserved),
     ...(checksMs > 0
       ? [`That leaves out ${formatExperimentDuration(checksMs)} in which Quorate checked your data before it acted.`]
       : []),
@@ -61,6 +62,16 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
       ? [`Of the refused writes, ${refusedPresentCount} ${existsOrExist(refusedPresentCount)}.`]
       : []),
     ...(readFrom.length > 0 ? [`At the end, the rows were read on ${formatList(readFrom)}.`] : []),
+  ];
+}
+
+function describeSilences(silences: readonly NodeSilence[]): readonly string[] {
+  const [longest] = silences.toSorted((a, b) => b.to - b.from - (a.to - a.from));
+  if (longest === undefined) return [];
+  const nodes = formatList([...new Set(silences.map(({ node }) => node))]);
+  const times = silences.length === 1 ? 'for' : `${silences.length} times, the longest for`;
+  return [
+    `Quorate heard nothing from ${nodes} ${times} ${formatExperimentDuration(longest.to - longest.from)} from ${formatExperimentTime(longest.from)} on, so it could not measure the writes there.`,
   ];
 }
 

@@ -152,6 +152,10 @@ const writeGap = v.object({
 });
 export type WriteGap = v.InferOutput<typeof writeGap>;
 
+const nodeSilence = v.object({ node: v.string(), ...spanFields });
+/** A period in which Quorate heard nothing from a running node, so that its client was not observed. */
+export type NodeSilence = v.InferOutput<typeof nodeSilence>;
+
 /** Returns the part of a gap that is the cluster's downtime, in ms. */
 export const getDowntimeMs = ({ from, to, checksMs = 0 }: WriteGap): number => to - from - checksMs;
 
@@ -204,6 +208,8 @@ export const experimentView = v.object({
   complete: v.boolean(),
   /** What has ended the schedule from outside, e.g. `This computer slept for 3 min`. Nothing after it is included. */
   interruption: v.exactOptional(v.string()),
+  /** Missing if all clients were observed throughout, and in older reports. */
+  unobserved: v.exactOptional(list(nodeSilence)),
   timers: changedTimers,
   faults: list(faultSpan),
   writes: v.object({

@@ -99,6 +99,11 @@ export interface ExperimentReport extends ExperimentSubject {
      */
     readonly checksMs?: number;
   }[];
+  /**
+   * The periods in which Quorate heard nothing from a running node, because the computer or the engine was busy. A gap
+   * that only such a period explains is not in `gaps`. Missing if there were none.
+   */
+  readonly unobserved?: readonly { readonly node: string; readonly from: number; readonly to: number }[];
   readonly clients: readonly ClientSummary[];
   /** The nodes whose servers were read at the end. */
   readonly readFrom: readonly string[];

@@ -48,6 +48,7 @@ export const createInMemoryClients = (servers: TestServers, nodes: readonly stri
     lab: 'a',
     nodes,
     createClient: (node) => servers.client(holder, node),
+    createChannelWatch: servers.channels.createWatch,
     timeoutFactors: { engine: 1, links: 1 },
     closeRelays: () => undefined,
   });

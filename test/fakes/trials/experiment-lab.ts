@@ -9,6 +9,7 @@ import type { NodeActionRequest } from '../../../electron/core/recipes/lab.ts';
 import { nodeAction, type Recipe } from '../../../electron/core/recipes/recipe.ts';
 import { groupBySeries, type TestConnection, type TestClient } from '../../../electron/core/recipes/test-client.ts';
 import type { Runs } from '../../../electron/core/runs/runs.ts';
+import { withFallback } from '../../../electron/lib/with-timeout.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { canConnect } from '../../../shared/links/reach.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
@@ -20,6 +21,7 @@ import { polledLabs } from '../runs/polled-labs.ts';
 import type { NodeCommand } from '../../../electron/core/steps/step.ts';
 import type { Trials } from '../../../electron/features/trials/trials.ts';
 import { runsWithTrials, StoresInMemory } from './backend.ts';
+import { FakeChannels } from './channels.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
 
@@ -62,12 +64,14 @@ export class ExperimentLab {
   /** If true, every server refuses the test clients, as after a user has turned authentication on. */
   needsLogin = false;
   writeDelayMs = 0;
+  readonly channels = new FakeChannels();
   readonly stores = new StoresInMemory();
   runs!: Runs;
   trials!: Trials;
 
   private constructor(readonly engine: RunsOnFake['engine']) {
     this.newBackend();
+    engine.onAttach = this.channels.playRelay;
     engine.onExec = ({ node: { node }, command }) => {
       const [verb = '', newSource = null] = command;
       if (verb === 'hold' || verb === 'release') this.server(node).isHeld = verb === 'hold';
@@ -293,7 +297,13 @@ export class ExperimentLab {
 
   #connection(from: string, node: string): TestConnection {
     const query = async <T>(isWrite: boolean, work: (rows: Set<string>) => T): Promise<T> => {
-      if (!(await this.#listReachable(from)).includes(node)) throw new LabError('source/silent', 'no answer');
+      const isPassed = await withFallback(
+        this.channels.pass(from).then(() => true),
+        2000,
+        false,
+      );
+      if (!isPassed || !(await this.#listReachable(from)).includes(node))
+        throw new LabError('source/silent', 'no answer');
       if (this.needsLogin) throw new LabError('source/unreadable', 'no login');
       if (isWrite && this.writeDelayMs > 0) await new Promise((resolve) => setTimeout(resolve, this.writeDelayMs));
       if (this.isLeaderless) {

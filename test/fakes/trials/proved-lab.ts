@@ -12,6 +12,7 @@ import { RunsOnFake } from '../runs/runs-on-fake.ts';
 import { polledLabs } from '../runs/polled-labs.ts';
 import type { Trials } from '../../../electron/features/trials/trials.ts';
 import { runsWithTrials, StoresInMemory } from './backend.ts';
+import { FakeChannels } from './channels.ts';
 
 /**
  * A fixture for tests of proofs: the lab `a` with three voters on a fake engine. Its views reflect which nodes are
@@ -30,11 +31,13 @@ export class ProvedLab {
   observe: (view: LabView) => LabView = (view) => view;
   /** Additionally modifies the view of an inspection with `usesSeparateObservers`, which starts new observers. */
   observeAfresh: (view: LabView) => LabView = (view) => view;
+  readonly channels = new FakeChannels();
   readonly stores = new StoresInMemory();
   runs!: Runs;
   trials!: Trials;
 
   private constructor(readonly engine: RunsOnFake['engine']) {
+    engine.onAttach = this.channels.playRelay;
     this.newBackend();
   }
 

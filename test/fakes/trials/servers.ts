@@ -1,3 +1,4 @@
+import { FakeChannels } from './channels.ts';
 import type { Json, TextStream } from '../../../shared/ovsdb/session.ts';
 import { connectOvsdb } from '../../../electron/products/ovn/client/connection.ts';
 import type { TestClient } from '../../../electron/core/recipes/test-client.ts';
@@ -18,6 +19,7 @@ interface Operation {
  * the others, except to or from those that are `alone`.
  */
 export class TestServers {
+  readonly channels = new FakeChannels();
   readonly #servers: ReadonlyMap<string, TestServer>;
 
   constructor(names: readonly string[], leader: string | null, model = 'clustered') {

@@ -1,12 +1,15 @@
+import { LabError } from '../../../../shared/errors.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import { buildKnownLinks, getLinkTimeoutFactor } from '../../../core/labs/found-links.ts';
+import { endOfFile } from '../../../engines/nodes/byte-stream.ts';
 import { LabSockets } from '../../../engines/nodes/lab-sockets.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { ClientNode, TestClient } from '../../../core/recipes/test-client.ts';
 import { ConditionWaiter, type Cancellable } from '../condition-waiter.ts';
 import { defaultWriteIntervalMs } from '../write-history.ts';
 import { findWrittenDatabase, requireNodeContainer, listReplicaNodes, type TrialLab } from '../trial-lab.ts';
+import { ChannelWatch } from './channel-watch.ts';
 import { NodeClient } from './node-client.ts';
 import { SeriesWriter, type WriterOptions } from './writer.ts';
 
@@ -22,6 +25,8 @@ export interface TrialClientsDependencies {
   readonly nodes: readonly string[];
   /** Creates the recipe's test client on a node. */
   readonly createClient: (node: string) => TestClient;
+  /** Creates a watch of the channel to a node. It has yet to be started, and `closeRelays` closes it. */
+  readonly createChannelWatch: (node: string) => ChannelWatch;
   /** The timeout factors for a slow engine, and for impaired links. */
   readonly timeoutFactors: { readonly engine: number; readonly links: number };
   /** Closes the relays that the clients connect through. */
@@ -88,11 +93,12 @@ export class TrialClients {
    * and so on.
    */
   addWriter(node: string, onServer: WriterOptions['onServerEvent'] = () => undefined): SeriesWriter {
-    const { id, createClient } = this.dependencies;
+    const { id, createClient, createChannelWatch } = this.dependencies;
     const writer = new SeriesWriter({
       node,
       series: this.#writers.length === 0 ? id : `${id}.w${this.#writers.length}`,
       client: createClient(node),
+      channel: createChannelWatch(node),
       writeIntervalMs: this.writeIntervalMs,
       onChange: () => this.waiter.notify(),
       onServerEvent: onServer,
@@ -139,13 +145,18 @@ export class TrialSockets {
   /** The new container id of each node whose container an upgrade has replaced. */
   readonly replacedContainerIds = new Map<string, string>();
   readonly #socketsByNodeName: LabSockets;
+  readonly #channelWatches: { readonly node: string; readonly watch: ChannelWatch }[] = [];
 
   constructor(
     engine: NodeAccess,
     private readonly lab: Pick<TrialLab, 'resources'>,
   ) {
     this.#socketsByNodeName = new LabSockets({
-      attach: (node, ...rest) => engine.attach(this.getContainerId(node), ...rest),
+      attach: (node, ...rest) => {
+        // A node that has had a relay only gets another if the connection to the first has broken.
+        this.recordBreak(node);
+        return engine.attach(this.getContainerId(node), ...rest);
+      },
     });
   }
 
@@ -159,7 +170,23 @@ export class TrialSockets {
     return this.#socketsByNodeName.getForNode(requireNodeContainer(this.lab, node).node);
   }
 
+  /** Creates a watch that pings a node through its relay, behind the requests of the node's clients. */
+  createChannelWatch(node: string, timeoutFactor: number): ChannelWatch {
+    const sockets = this.forNode(node);
+    const ping = () =>
+      new Promise<boolean>((resolve) => sockets.open('file:/dev/null').onClose((why) => resolve(why === endOfFile)));
+    const watch = new ChannelWatch(ping, timeoutFactor);
+    this.#channelWatches.push({ node, watch });
+    return watch;
+  }
+
+  /** Tells the watches of a node that the engine has broken or refused a connection to it. */
+  recordBreak(node: string): void {
+    for (const one of this.#channelWatches) if (one.node === node) one.watch.recordBreak();
+  }
+
   close(): void {
+    for (const { watch } of this.#channelWatches) watch.close();
     this.#socketsByNodeName.close();
   }
 }
@@ -183,11 +210,13 @@ export function createTrialClients(
   );
   const exec: ClientNode['exec'] = async (node, argv, options) => {
     const container = requireNodeContainer(lab, node);
-    return engine.exec(sockets.getContainerId(node), argv, {
-      ...options,
-      timeoutMs: options.timeoutMs * (container.timeoutFactor ?? 1),
+    const timeoutMs = options.timeoutMs * (container.timeoutFactor ?? 1);
+    return engine.exec(sockets.getContainerId(node), argv, { ...options, timeoutMs }).catch((error: unknown) => {
+      if (error instanceof LabError && error.code.startsWith('engine/')) sockets.recordBreak(node);
+      throw error;
     });
   };
+  const engineTimeoutFactor = engine.traits.timeoutFactor ?? 1;
   return new TrialClients({
     id,
     lab: request.name,
@@ -204,7 +233,8 @@ export function createTrialClients(
         exec,
         timeoutFactor: linkTimeoutFactor,
       }),
-    timeoutFactors: { engine: engine.traits.timeoutFactor ?? 1, links: linkTimeoutFactor },
+    createChannelWatch: (node) => sockets.createChannelWatch(node, engineTimeoutFactor),
+    timeoutFactors: { engine: engineTimeoutFactor, links: linkTimeoutFactor },
     closeRelays: () => sockets.close(),
   });
 }

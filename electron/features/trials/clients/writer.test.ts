@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { SeriesWriter } from './writer.ts';
 import { advanceFakeTime } from '../../../../test/fakes/trials/drill.ts';
 import { TestServers } from '../../../../test/fakes/trials/servers.ts';
+import { deferred } from '../../../lib/deferred.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
 
 let servers: TestServers;
@@ -13,6 +14,7 @@ function openWriter(options = {}): SeriesWriter {
   const opened = new SeriesWriter({
     node: 'node-2',
     series: 'd1',
+    channel: servers.channels.createWatch('node-2'),
     writeIntervalMs: 200,
     client: {
       addresses,
@@ -92,6 +94,7 @@ test('keeps its one connection to a forwarder that waits for a leader', async ()
   });
   const client = { addresses: [{ address: 'unix:/a', node: 'node-2' }], connect };
   writer = new SeriesWriter({
+    channel: servers.channels.createWatch('node-2'),
     node: 'node-2',
     series: 'd1',
     writeIntervalMs: 200,
@@ -159,4 +162,21 @@ test('does not call servers silent that end each connection, as they do for a wr
   await expect(writer.query((connection) => connection.registerSeries('d1'))).rejects.toThrow(
     'cannot connect to any server',
   );
+});
+
+test('does not take the late response of a frozen server for a current read', async () => {
+  const client = servers.client();
+  const resumed = deferred();
+  const connect: TestClient['connect'] = (remote, events) => {
+    const connection = client.connect(remote, events);
+    return remote.node === 'node-3' ? { ...connection, hasWrite: () => resumed.promise.then(() => true) } : connection;
+  };
+  writer.close();
+  writer = openWriter({ client: { ...client, connect } });
+  writer.startWriting();
+  await advanceFakeTime(6000);
+  writer.stopWriting();
+  resumed.resolve();
+  await advanceFakeTime(200);
+  expect(writer.readStates).toContainEqual({ node: 'node-3', state: 'silent' });
 });

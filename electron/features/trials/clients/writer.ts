@@ -5,6 +5,7 @@ import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import type { TestConnection, ServerEndpoint, TestClient } from '../../../core/recipes/test-client.ts';
 import { catchFailureMessage } from '../condition-waiter.ts';
 import { WriteHistory, defaultWriteIntervalMs } from '../write-history.ts';
+import type { ChannelWatch } from './channel-watch.ts';
 import { WriterConnections } from './writer-connections.ts';
 import type { TimedResponse, ServerSession } from './server-session.ts';
 
@@ -14,6 +15,8 @@ export interface WriterOptions {
   /** The name of the writer's series, which is part of each of its rows. */
   readonly series: string;
   readonly client: TestClient;
+  /** Watches the channel to `node`. The writer starts and closes it. */
+  readonly channel: ChannelWatch;
   /** Milliseconds between two writes. */
   readonly writeIntervalMs: number;
   /** False if the writer does not read its rows back. */
@@ -49,6 +52,7 @@ export class SeriesWriter {
   readonly node: string;
   readonly series: string;
   readonly client: TestClient;
+  readonly channel: ChannelWatch;
   readonly history: WriteHistory;
   /**
    * The servers that may have the series' marker: the row that registers the series. Without it, a server accepts none
@@ -64,6 +68,7 @@ export class SeriesWriter {
     this.node = options.node;
     this.series = options.series;
     this.client = options.client;
+    this.channel = options.channel;
     this.history = new WriteHistory(options.writeIntervalMs);
     this.#connections = new WriterConnections({
       ...options,
@@ -97,6 +102,7 @@ export class SeriesWriter {
 
   /** Connects to all servers. {@link startWriting} starts the writes. */
   open(): void {
+    this.channel.start();
     this.#connections.connect();
     this.#timer = setInterval(() => this.#tick(), this.history.pace);
   }
@@ -117,6 +123,7 @@ export class SeriesWriter {
 
   close(): void {
     if (this.#timer !== null) clearInterval(this.#timer);
+    this.channel.close();
     this.#connections.close();
   }
 
@@ -127,6 +134,8 @@ export class SeriesWriter {
 
   /** Runs once per write interval: reconnects, writes, reads from each server, and probes idle followers. */
   #tick(): void {
+    // Requests would pile up in a silent channel, and flood the servers afterwards.
+    if (this.channel.isSilent) return;
     this.#connections.connect();
     if (!this.#isWriting) return;
     if (!this.#isBacklogged()) void this.#attemptWrite();
@@ -274,9 +283,12 @@ export class SeriesWriter {
     return Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip);
   }
 
-  /** Records the outcome of a read. A late response on a connection that has since ended is ignored. */
+  /**
+   * Records the outcome of a read. A late response is ignored if its connection has ended, or if the writes have
+   * stopped: a frozen server responds when the trial resumes its node.
+   */
   #setReadState(session: ServerSession, state: ReadState['state']): void {
-    if (session.isOpen || state === 'silent') this.#readStates.set(session.address, state);
+    if (this.#isWriting && (session.isOpen || state === 'silent')) this.#readStates.set(session.address, state);
   }
 
   /** Returns the message for a write that has no server to go to. */

@@ -1,11 +1,14 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { countAcknowledgedWrites, type DrillView, type DrillOutcome } from '../../../../shared/model/drill.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Millis } from '../../../../shared/model/observed.ts';
+import { isUnobserved, type Millis } from '../../../../shared/model/observed.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
 import type { Cancellable } from '../condition-waiter.ts';
 import { wasInterrupted } from '../checks/pauses.ts';
+import { findUnmeasuredSince } from '../checks/unobserved.ts';
 import { steadyWritesMs, areWritesWorking } from '../checks/writes-work.ts';
+import { createUnmeasuredError } from '../clients/channel-watch.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
 import type { TrialRows } from '../clients/trial-rows.ts';
 import type { SeriesWriter } from '../clients/writer.ts';
@@ -57,8 +60,10 @@ export class DrillMeasurement {
   #unsettled: string | null = null;
   #stoppedAt: Millis | null = null;
   #outcomeAt: Millis = Infinity;
-  /** When the computer fell asleep, if that has cut the measurement short. */
-  #sleptAt: Millis | null = null;
+  /** When sleep or a silent channel began, if that has cut the measurement short. */
+  #unmeasuredSince: Millis | null = null;
+  /** The nodes whose replicas are unobserved in the latest view. */
+  #unobservedNodes: readonly string[] = [];
   #pings: DataPathMonitor | null = null;
 
   constructor(
@@ -83,16 +88,17 @@ export class DrillMeasurement {
     const { lab, recipe, database, clientRoute, target, wasLeader, writerNode, parameters, getRepairCommands } =
       this.subject;
     const { readStates } = this.#canary;
-    const history = this.#sleptAt === null ? this.#canary.history : this.#canary.history.copyUntil(this.#sleptAt);
+    const cutAt = this.#unmeasuredSince;
+    const history = cutAt === null ? this.#canary.history : this.#canary.history.copyUntil(cutAt);
     const { eventRecorder } = this.#failover;
     const faultAt = this.#faultAt;
 
     const timelineOrigin = faultAt ?? history.writes[0]?.sentAt ?? 0;
     const leftoverRowsMessage =
       this.cleanupError && `The canary's rows are still in ${database.title}: ${this.cleanupError}`;
-    const pingResults = this.#sleptAt === null ? (this.#pings?.view(faultAt) ?? null) : null;
-    const sleptAfterMs = (this.#sleptAt ?? Infinity) - (faultAt ?? 0);
-    const events = eventRecorder?.sortedEvents.filter(({ ms }) => ms <= sleptAfterMs);
+    const pingResults = cutAt === null ? (this.#pings?.view(faultAt) ?? null) : null;
+    const cutAfterMs = (cutAt ?? Infinity) - (faultAt ?? 0);
+    const events = eventRecorder?.sortedEvents.filter(({ ms }) => ms <= cutAfterMs);
     return {
       lab,
       recipe,
@@ -106,7 +112,7 @@ export class DrillMeasurement {
       ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
       laps: events === undefined ? [] : addWriteEvents(events, history, faultAt ?? 0),
       ...this.#writes.getCounts(faultAt, history),
-      reads: readStates,
+      reads: cutAt === null ? readStates : [],
       canary: { from: writerNode, every: history.pace, ticks: toWriteSamples(history, timelineOrigin) },
       path: pingResults,
       left: leftoverRowsMessage,
@@ -124,6 +130,9 @@ export class DrillMeasurement {
     const { history } = this.#canary;
     const onView = (view: LabView) => {
       this.#failover.setLatestView(view);
+      this.#canary.channel.followNode(view.nodes.find(({ name }) => name === this.#canary.node));
+      const replicas = view.databases.find(({ id }) => id === this.subject.database.id)?.replicas ?? [];
+      this.#unobservedNodes = replicas.filter(isUnobserved).map(({ node }) => node);
       if (this.#outcome === null) this.#failover.recordViewEvents();
       waiter.notify();
     };
@@ -138,6 +147,7 @@ export class DrillMeasurement {
     this.#pings = startPings?.(() => waiter.notify()) ?? null;
     await rows.prepareForWrites(task).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
+      if (this.#canary.channel.isSilent) throw createUnmeasuredError('the writes', this.#canary.node);
       throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
     });
     this.#canary.startWriting();
@@ -191,6 +201,7 @@ export class DrillMeasurement {
    * - Writes work.
    * - The failover is complete: the roles are stable, and traffic has left the broken node.
    * - Writes were interrupted, or `calmPeriodMs` has passed without an interruption.
+   * @throws LabError 'step/timeout' if the outcome would rest on what was not observed
    */
   async measure(task: StepTaskContext): Promise<void> {
     const faultAt = this.#faultAt ?? 0;
@@ -204,13 +215,19 @@ export class DrillMeasurement {
         const now = Date.now();
         const doWritesWork = areWritesWorking(history, faultAt, now);
         const incompleteFailoverReason = describeUnsettled();
-        task.note(formatDrillProgress(now - faultAt, doWritesWork, incompleteFailoverReason));
+        const { isSilent } = this.#canary.channel;
+        task.note(
+          isSilent
+            ? `Waiting to hear from ${this.#canary.node}`
+            : formatDrillProgress(now - faultAt, doWritesWork, incompleteFailoverReason),
+        );
         // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
         const isCalm =
           now - faultAt >= calmPeriodMs && history.pendingWrites.every(({ sentAt }) => now - sentAt < steadyWritesMs);
         return doWritesWork && incompleteFailoverReason === null && (isCalm || wasInterrupted(history, faultAt));
       },
     );
+    this.#assertMeasured(faultAt, hasSettledInTime);
     if (hasSettledInTime) this.#outcome = wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted';
     else this.#outcome = 'limit';
     this.#outcomeAt = Date.now();
@@ -236,11 +253,7 @@ export class DrillMeasurement {
    * @param sleptAt when the computer fell asleep, if it did. Whatever was measured after that is discarded
    */
   stopClock(sleptAt?: Millis): void {
-    if (sleptAt !== undefined && sleptAt < this.#outcomeAt) {
-      this.#sleptAt = sleptAt;
-      this.#outcome = null;
-      if (this.#faultAt !== null) this.#stoppedAt = Math.max(sleptAt, this.#faultAt);
-    }
+    if (sleptAt !== undefined && sleptAt < this.#outcomeAt) this.#discardSince(sleptAt);
     if (this.#faultAt !== null && this.#outcome === null) this.#stoppedAt ??= Date.now();
   }
 
@@ -250,9 +263,31 @@ export class DrillMeasurement {
     this.#pings?.close();
   }
 
+  #assertMeasured(faultAt: Millis, hasSettled: boolean): void {
+    const now = Date.now();
+    const silentSince = findUnmeasuredSince(this.#canary, { from: faultAt, to: now });
+    if (silentSince !== null) {
+      this.#discardSince(silentSince);
+      throw createUnmeasuredError('the downtime', this.#canary.node);
+    }
+    // If writes work, only the roles have kept the lab from settling.
+    if (!hasSettled && this.#unobservedNodes.length > 0 && areWritesWorking(this.#canary.history, faultAt, now))
+      throw createUnmeasuredError('the failover', formatList(this.#unobservedNodes));
+  }
+
+  #discardSince(at: Millis): void {
+    this.#unmeasuredSince = at;
+    this.#outcome = null;
+    if (this.#faultAt !== null) this.#stoppedAt = Math.max(at, this.#faultAt);
+  }
+
   #waitForWrites(task: Cancellable, isMet: () => boolean): Promise<void> {
     const { clients } = this.instruments;
-    const unmet = () => `The canary's writes do not succeed: ${this.#canary.history.lastError ?? 'no response'}`;
+    const { channel, history, node } = this.#canary;
+    const unmet = () =>
+      channel.hasDisturbed({ sentAt: Date.now() - steadyWritesMs, endedAt: null })
+        ? createUnmeasuredError('the writes', node).message
+        : `The canary's writes do not succeed: ${history.lastError ?? 'no response'}`;
     return clients.waiter.waitUntil(task, clients.scaleTimeout(baselineTimeoutMs), unmet, isMet);
   }
 }

@@ -4,7 +4,7 @@ import { findDrillEvent, type DrillEvent } from '../../../../shared/model/drill.
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { listEntityHolders } from '../../../../shared/model/holders.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Millis } from '../../../../shared/model/observed.ts';
+import { isUnobserved, type Millis } from '../../../../shared/model/observed.ts';
 import type { FailoverResource } from '../../../core/recipes/workloads.ts';
 import { findDatabaseLeader } from '../checks/stable.ts';
 
@@ -140,7 +140,8 @@ export class DrillEventRecorder {
     }
     if (this.options.clientReportsLeaders === true) return;
     const leader = findDatabaseLeader(database, this.ignoredNode);
-    if (leader === null) this.#wasLeaderless = true;
+    if (leader === null)
+      this.#wasLeaderless ||= !database.replicas.some((one) => isUnobserved(one) && one.leads === true);
     // The ignored node is still returned while no other node disputes its role.
     else if (leader !== this.ignoredNode) this.recordLeader(leader, at, /* mayBeOldLeader */ this.#wasLeaderless);
   }

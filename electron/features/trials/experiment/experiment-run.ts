@@ -19,6 +19,7 @@ import { describeRollbackFailure, type Trial } from '../trial.ts';
 import type { ScheduleStep } from './file/schedule.ts';
 import { canEraseData, type ResolvedExperiment } from './preview.ts';
 import { buildExperimentReport, buildExperimentView, type ExperimentProgress } from './report.ts';
+import { ClientSilences } from './silences.ts';
 import { ScheduleStepRunner } from './step-runner.ts';
 import { TrialDisks, type PlanReplace } from '../faults/trial-disks.ts';
 import { requireConsentForLosses } from '../../../core/recipes/guard/accept.ts';
@@ -123,6 +124,7 @@ export class ExperimentRun implements TrialConductor {
       });
       if (this.#progress.isScheduleComplete) await applicationSteps?.awaitVerdict();
     } finally {
+      this.#progress.silences?.close();
       await applicationSteps?.remove();
       await this.#storeReport();
     }
@@ -239,7 +241,7 @@ export class ExperimentRun implements TrialConductor {
       // The digest only proves that data is safe if all nodes have received that data.
       const isDigestedDataReplicated = digest !== null && (await rows.waitUntilReplicated(task));
       await trial.updateRecord({ hasBegun: true, digest: isDigestedDataReplicated ? digest : null });
-      this.#updateProgress({ startedAt: Date.now() });
+      this.#updateProgress({ startedAt: Date.now(), silences: new ClientSilences(trial) });
       for (const client of clients.nodeClients) client.start({ withReads: true });
     });
   }

@@ -4,6 +4,7 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WithChangedTimers } from '../../../../shared/model/timer.ts';
 import { checkHistory, type FinalRead } from '../checks/check-history.ts';
 import type { ResolvedExperiment } from './preview.ts';
+import type { ClientSilences } from './silences.ts';
 import type { RowReadResult } from '../clients/trial-rows.ts';
 import { findWrittenDatabase } from '../trial-lab.ts';
 import { describeRollbackFailure, type Trial } from '../trial.ts';
@@ -24,6 +25,8 @@ export interface ExperimentProgress extends WithChangedTimers {
   stoppedAt: Millis | null;
   /** The sleep of the computer that has ended the schedule, if any. */
   sleep?: Suspension;
+  /** Set once the clients have begun. */
+  silences?: ClientSilences;
   /** Whether the schedule has run to its end. */
   isScheduleComplete: boolean;
   /**
@@ -65,6 +68,8 @@ export function buildExperimentView(
   const rowsByNode = successfulRead === null ? null : getRowsByClientNode(trial, successfulRead.rowsBySeries);
   const application = progress.application?.buildReport(startedAt) ?? undefined;
   const analysis = checkHistory(histories, rowsByNode, durationMs);
+  const { silences } = progress;
+  const unobserved = silences?.list(startedAt ?? 0, durationMs) ?? [];
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
   return {
@@ -88,7 +93,10 @@ export function buildExperimentView(
     faults: trial.timeline.listSpans(startedAt ?? 0),
     writes: analysis.writes,
     lost: analysis.lost,
-    gaps: analysis.gaps.map((gap) => withChecks(trial, gap, startedAt ?? 0)),
+    gaps: analysis.gaps
+      .filter((gap) => silences?.explainsGap(gap, histories, startedAt ?? 0) !== true)
+      .map((gap) => withChecks(trial, gap, startedAt ?? 0)),
+    ...(unobserved.length > 0 && { unobserved }),
     // The summaries have the order of `nodeClients`. Each gets its client's server, and in `why` its last error.
     clients: analysis.clients.map((summary, index) => {
       const client = trial.clients.nodeClients[index];

@@ -3,6 +3,7 @@ import { describeLinkInput } from '../../../../shared/text/link-text.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
+import { isUnobserved } from '../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
@@ -104,14 +105,16 @@ function listConfigChanges(before: LabView, after: LabView): readonly string[] {
 function listDatabaseChanges(oldDatabase: DatabaseView, newDatabase: DatabaseView): readonly string[] {
   const [oldLeader, newLeader] = [findDatabaseLeader(oldDatabase), findDatabaseLeader(newDatabase)];
   const { title, replicas } = newDatabase;
+  const unobserved = [...oldDatabase.replicas, ...replicas].filter(isUnobserved).map(({ node }) => node);
   const serverChanges = replicas.flatMap(({ node, answers, kind }) => {
     const oldReplica = oldDatabase.replicas.find((replica) => replica.node === node);
     const hasNoReplica = kind === 'none';
-    if (oldReplica === undefined || oldReplica.answers === answers || hasNoReplica) return [];
+    if (oldReplica === undefined || oldReplica.answers === answers || hasNoReplica || unobserved.includes(node))
+      return [];
     return [`${title} on ${node} ${answers ? 'responds again' : 'does not respond any more'}.`];
   });
   return [
-    ...(oldLeader === newLeader
+    ...(oldLeader === newLeader || (unobserved.length > 0 && (oldLeader === null || newLeader === null))
       ? []
       : [`${title} is led by ${newLeader ?? 'no node'}. It was led by ${oldLeader ?? 'none'}.`]),
     ...serverChanges,

@@ -1,6 +1,8 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
 import { findLostWrites } from '../checks/lost-writes.ts';
+import { findUnmeasuredSince } from '../checks/unobserved.ts';
+import { createUnmeasuredError } from '../clients/channel-watch.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
 import type { TrialRows } from '../clients/trial-rows.ts';
 import type { SeriesWriter } from '../clients/writer.ts';
@@ -25,7 +27,7 @@ export function openWriter({ clients, rows }: ClientsWithRows, node: string): Se
  * writer that has never written first registers its series (its numbered writes) in the database.
  * @param timeoutMs applies to the registration and to the write separately
  * @returns the reason why no write was acknowledged, or null on success
- * @throws LabError 'cancelled'
+ * @throws LabError 'cancelled'; that of {@link assertMeasured}
  */
 export async function awaitFirstWrite(
   { clients }: ClientsWithRows,
@@ -39,7 +41,10 @@ export async function awaitFirstWrite(
   if (history.writes.length === 0) {
     const registerSeries = () => writer.query((connection) => connection.registerSeries(series));
     const failure = await catchFailureMessage(waiter.retry(task, clients.scaleTimeout(timeoutMs), registerSeries));
-    if (failure !== null) return failure;
+    if (failure !== null) {
+      assertMeasured(writer, startedAt);
+      return failure;
+    }
   }
   writer.startWriting();
   // Do not wait for the first regular write.
@@ -49,7 +54,15 @@ export async function awaitFirstWrite(
     clients.scaleTimeout(timeoutMs),
     () => history.listAcknowledged(startedAt).length > 0,
   );
-  return isWritten ? null : describeWriteFailure(writer);
+  if (isWritten) return null;
+  assertMeasured(writer, startedAt);
+  return describeWriteFailure(writer);
+}
+
+/** @throws LabError 'step/timeout' if what a writer has suffered since a time rests on a silence of its channel */
+export function assertMeasured(writer: SeriesWriter, since: Millis): void {
+  if (findUnmeasuredSince(writer, { from: since, to: Date.now() }) !== null)
+    throw createUnmeasuredError('the writes', writer.node);
 }
 
 /** Returns the reason why a writer's last write failed. */

@@ -15,6 +15,7 @@ import type { SeriesWriter } from '../clients/writer.ts';
 import { subscribeToLabViews, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
 import { rankWriterNodes } from './choose-nodes.ts';
 import {
+  assertMeasured,
   awaitFirstWrite,
   countLostWritesUntil,
   openWriter,
@@ -86,6 +87,7 @@ export class KillMeasurement {
     this.#viewBeforeKill = this.#latestView = lab.view;
     const onView = (view: LabView) => {
       this.#latestView = view;
+      this.#writer?.channel.followNode(view.nodes.find(({ name }) => name === this.#writer?.node));
     };
     this.#unsubscribe = subscribeToLabViews(deps, lab.request.name, onView, () => undefined);
   }
@@ -176,7 +178,7 @@ export class KillMeasurement {
    * Writes until it is clear whether writes work without the node, then reads back the rows from before the kill and
    * returns the result.
    * @param recoverySeconds the time in which writes must work again, if the headline predicted that
-   * @throws LabError 'cancelled'
+   * @throws LabError 'cancelled'; 'step/timeout' if the result would rest on what was not observed
    */
   async measureOutcome(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
     const { writer } = this;
@@ -193,10 +195,12 @@ export class KillMeasurement {
       ? await this.#confirmWritesFromFollower(writer, task, getFirstWriteTimeoutMs(areWritesPromised))
       : null;
     const writeFailure = workedUntilEnd ? followerFailure : describeWriteFailure(writer);
+    const readAt = Date.now();
     const readBack =
       writeFailure === null
         ? await countLostWritesUntil(this.clientsWithRows, writer, this.#mustSurviveCutoffAt, task)
         : { failureReason: writeFailure };
+    if (writeFailure === null && 'failureReason' in readBack) assertMeasured(writer, readAt);
     // 3. Compare the outcome with the prediction.
     const [happened, why] = classifyOutcome(readBack, otherOutage);
     this.#result = {
@@ -232,6 +236,7 @@ export class KillMeasurement {
       return doWritesWork && now - killedAt >= clients.scaleTimeout(minMs) && this.#describeOtherOutage() === null;
     };
     const hasRecovered = await clients.waiter.waitAtMost(task, clients.scaleTimeout(maxMs), isRecovered);
+    assertMeasured(writer, killedAt);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
     const otherOutage = hasRecovered ? null : this.#describeOtherOutage();
     // A single failed write just before the end does not count, so writes need only have worked a moment ago.

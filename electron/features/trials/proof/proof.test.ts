@@ -42,6 +42,20 @@ describe('a proof', () => {
     expect(lab.stores.proofs).toMatchObject([{ judgement: 'right' }]);
   });
 
+  it('does not refute the headline with a client that it cannot observe', async () => {
+    const started = await start('node-2');
+    await lab.follow(started, 'watch:node-2');
+    const release = lab.channels.hold('node-1', 'node-3');
+    const { answer } = lab;
+    lab.answer = () => 'silent';
+    await vi.advanceTimersByTimeAsync(15_000);
+    lab.answer = answer;
+    release();
+    const run = await lab.follow(started);
+    expect(run.error?.message).toMatch(/^Quorate could not measure the writes/);
+    expect([table(run), await left()]).toEqual([[], untouched]);
+  });
+
   it('ends only when a new process would find the lab as it was', async () => {
     let backAt = 0;
     lab.observe = (view) => {
