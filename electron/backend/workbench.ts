@@ -51,6 +51,7 @@ import { RunResults } from '../features/trials/run-results.ts';
 import { Trials } from '../features/trials/trials.ts';
 import { createWritingCoordinator } from '../features/trials/writing/writing-coordinator.ts';
 import { CaptureResults } from '../features/trials/capture-results.ts';
+import { FailingClientStore } from '../core/labs/failing-client.ts';
 import { IncidentRecorder } from '../core/labs/incidents.ts';
 import { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
 import { findReplacementWarning } from '../core/runs/snapshots/set-aside.ts';
@@ -160,6 +161,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The records of changes that have started and not finished, e.g. because their process was killed.
   const openChanges = new OpenChanges(getStateFolder(thisHost()));
   const nodeWork = new NodeWorkStore(getStateFolder(thisHost()));
+  const failingClients = new FailingClientStore(getStateFolder(thisHost()));
   const needConsents = new NeedConsents(
     options.isApp === true ? new StateFile(join(getStateFolder(thisHost()), 'allowed-needs.json')) : null,
   );
@@ -168,6 +170,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     engine,
     recipes,
     nodeWork,
+    failingClients,
     scope: options.observedLabs,
     retainsPastViews: options.retainsPastViews,
     findUnfinishedRunWarning: async (lab): Promise<Warning | null> =>
@@ -207,6 +210,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recordBaselines,
     onDestroyed: async (lab) => {
       await nodeWork.forget(lab);
+      await failingClients.forget(lab);
       await removeDataBackups(getStateFolder(thisHost()), lab);
     },
     // A failed run quotes a warning as its cause, but must not reveal the trouble that a challenge conceals.
@@ -224,7 +228,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       throw error;
     }),
   );
-  const keepWritingService = new KeepWritingService(runs, writingCoordinator, results);
+  const keepWritingService = new KeepWritingService(runs, writingCoordinator, results, failingClients);
   const incidents = new IncidentRecorder(
     labs,
     async (incident): Promise<void> => {

@@ -192,6 +192,7 @@ export const resultWords = {
     wroteFor: (time: string) => `A client wrote for ${time}.`,
     asleepFor: (time: string) =>
       `Nothing was written for another ${time}, while this computer slept or Quorate was suspended.`,
+    unobservedFor: (time: string) => `For ${time}, no write could be observed. An outage can include such time.`,
     stillWritingAt: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
     interruptedAt: (at: string) =>
       `Quorate exited while the client was writing. These counts are from ${at}. Later writes were not counted.`,
@@ -209,6 +210,7 @@ export const resultWords = {
     writingTitle: 'The whole run of Keep writing',
     reactionsTitle: 'How the cluster reacted',
     noFault: 'Unknown cause',
+    notObserved: (time: string) => `For ${time} of it, Quorate could not observe all nodes.`,
     notMeasured: 'The times are those of the headline. An outage can be longer for a client: Keep writing measures it.',
     nextIncidentBeganAt: (at: string) => `Its faults had ended when the next incident began at ${at}.`,
     repairedAt: (at: string) => `The lab was healthy again at ${at}.`,

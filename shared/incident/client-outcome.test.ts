@@ -27,6 +27,18 @@ it.each<[string | undefined, readonly Partial<WritingView>[]]>([
   ['Writes stopped for at least 49.2 s; none lost', [{ startedAt: 10_001, lastPause: outage }]],
   ['Writes stopped for 49.2 s; 9 at risk', [{ atRisk: 9 }, { lastPause: outage, lost: null, atRisk: null }]],
   ['Writes stopped for 49.2 s; 13 at risk', [{ atRisk: 1 }, { lastPause: outage, lost: null, atRisk: 13 }]],
+  [
+    'Writes stopped for 49.2 s (30.0 s not observed); none lost',
+    [{ state: 'waiting' }, { lastPause: { ...outage, gaps: [{ from: 20_000, to: 50_000 }] } }],
+  ],
+  [
+    'Writes stopped for up to 49.2 s (39.2 s not observed); none lost',
+    [{ lastPause: { ...outage, gaps: [{ from: 20_000, to: outage.to }] } }],
+  ],
+  [
+    'Writes have stopped for up to 9 s (4 s not observed)',
+    [{ lastPause: { from: 10_000, to: null, gaps: [{ from: 15_000, to: null }] } }],
+  ],
   ['Writes went on, but 1 was lost', [{}, { lost: 1 }]],
   [
     'Writes stopped 2 times, the longest for 49.2 s; none lost',

@@ -1,3 +1,4 @@
+import { measureUnobservedMs } from '../model/gap.ts';
 import type { ClientOutcome } from '../model/incident.ts';
 import type { Millis } from '../model/observed.ts';
 import { measureOutage, type WritePause, type WritingView } from '../model/writing.ts';
@@ -61,6 +62,20 @@ function findLostBefore(previous: ClientOutcome | null, { startedAt, lost, spans
 }
 
 /**
+ * Formats the duration of an outage with its gaps, e.g. `2 min 10 s (45.0 s not observed)`. If it ends in a gap, writes
+ * may have worked earlier, so the duration is an upper bound.
+ * @param isPartial whether the client was not on for all of the incident
+ */
+export function formatOutage(outage: WritePause, now: Millis, isPartial = false): string {
+  const { from, to, gaps = [] } = outage;
+  const duration = formatOutageDuration(measureOutage(outage, now), to === null);
+  if (gaps.length === 0) return `${isPartial ? 'at least ' : ''}${duration}`;
+  const endsInGap = (gaps.at(-1)?.to ?? Infinity) >= (to ?? Infinity);
+  const unobserved = formatOutageDuration(measureUnobservedMs(gaps, from, to ?? now), to === null);
+  return `${endsInGap ? 'up to ' : ''}${duration} (${unobserved} not observed)`;
+}
+
+/**
  * Says what the client has suffered, e.g. `Writes stopped for 49.2 s; none lost`. Null if no write has failed or was
  * lost.
  * @param getNow only called during an outage
@@ -73,8 +88,7 @@ export function describeClientOutcome(
 ): string | null {
   const { outages, failedOn, lost, atRisk, isPartial } = outcome;
   const lostText = `${lost.toLocaleString('en-US')} lost`;
-  const format = (outage: WritePause, now: Millis) =>
-    `${isPartial ? 'at least ' : ''}${formatOutageDuration(measureOutage(outage, now), outage.to === null)}`;
+  const format = (outage: WritePause, now: Millis) => formatOutage(outage, now, isPartial);
   const ongoing = outages.find(({ to }) => to === null);
   if (ongoing !== undefined) {
     const side = canOtherSideWrite ? ' on one side' : '';

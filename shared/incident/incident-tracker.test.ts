@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildViewWithLinkFaults, partitionFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import { withUnobserved } from '../../test/fakes/shared/unobserved.ts';
 import type { LabView } from '../model/lab.ts';
 import { IncidentTracker } from './incident-tracker.ts';
 
@@ -49,4 +50,19 @@ it('no longer counts an exit as a fault once it turns out to be a fencing', () =
     faults: [{ kind: 'links' }],
     reactions: [{ happened: 'node-1 fenced node-3' }],
   });
+});
+
+const unobserved = withKilled([], withUnobserved(cluster(['up', 'up', 'up']), 'node-2', 'node-3'));
+const engineAway: LabView = { ...withKilled([]), warnings: [{ code: 'engine/away', message: 'It is away.' }] };
+
+it('opens no incident for nodes that are only unobserved', () => {
+  expect(track(withKilled([]), unobserved, unobserved, unobserved, withKilled([]))).toBeNull();
+});
+
+it.each([unobserved, engineAway])('lets an incident span a gap, and records the gap (%#)', (gap) => {
+  const start = [withKilled([1]), gap, gap, gap];
+  expect(track(...start)).toMatchObject({ isRepaired: false });
+  const spanned = { at: 0, until: 4000, gaps: [{ from: 1000, to: 4000 }] };
+  expect(track(...start, withKilled([1]))).toMatchObject({ ...spanned, isRepaired: false });
+  expect(track(...start, withKilled([]))).toMatchObject({ ...spanned, isRepaired: true });
 });

@@ -1,4 +1,5 @@
 import { listLabLinks } from '../links/reach.ts';
+import { updateGaps } from '../model/gap.ts';
 import type { StoredIncident } from '../model/incident.ts';
 import type { LabView } from '../model/lab.ts';
 import { findNodeWork } from '../model/node-work.ts';
@@ -10,6 +11,7 @@ import type { Verdict } from '../verdict/verdict-types.ts';
 import { changeSettleMs } from './onset.ts';
 import { updateClientOutcome } from './client-outcome.ts';
 import { analyseFaults, isAftermath } from './faults.ts';
+import { hasObservationGap, isGapInterruption } from './gaps.ts';
 import type { IncidentFault } from './incident-fault.ts';
 import { dropFencedExits, mergeFaults } from './recorded-faults.ts';
 import { TakeoverWatch } from './takeovers.ts';
@@ -53,6 +55,7 @@ export const isLabOff = ({ state }: LabView, { mark }: Verdict): boolean =>
  * `changeSettleMs` to show in full.
  * During an interruption, such as sleep, the lab counts as not observed. Only a restart of the engine is recorded, as
  * an incident with one entry, which lasts until the lab works again.
+ * A gap in the observation neither opens an incident nor repairs one. An open incident spans it, and records it.
  */
 export class IncidentTracker {
   #incident: StoredIncident | null = null;
@@ -93,6 +96,8 @@ export class IncidentTracker {
    * @returns the previous incident, if this view shows that a new one has replaced it before it was repaired
    */
   observe(view: LabView, now: Millis, { hasOtherRun = false } = {}): StoredIncident | null {
+    const hasGap = hasObservationGap(view);
+    this.#trackGap(hasGap, now);
     const interruption = findInterruption(view);
     const isStarting = interruption?.code === 'lab/starting';
     if (isStarting && this.#isStartingAfterRestart(view, computeVerdict(view, now), now)) return null;
@@ -113,6 +118,7 @@ export class IncidentTracker {
 
     this.#accumulateHeadlineTime(now);
     const { faults, explainedWarnings } = analyseFaults(view, []);
+    if (hasGap && faults.length === 0) return null;
     const isOff = isLabOff(view, verdict);
     this.#forgetIncidentIfOver(faults, isOff);
     // During a run, and while an incident's links are healed node by node, the faults are only intermediate states.
@@ -138,7 +144,7 @@ export class IncidentTracker {
       faults: dropFencedExits(recordedFaults, view).slice(0, maxEntries),
       headlines: addHeadline(incident.headlines, verdict).slice(0, maxEntries),
       reactions: [...(incident.reactions ?? []), ...reactions].slice(0, maxEntries),
-      ...assessWrites(incident, view),
+      ...(!hasGap && assessWrites(incident, view)),
       until: now,
       isRepaired: false,
     };
@@ -158,6 +164,14 @@ export class IncidentTracker {
     if (client !== null) this.#incident = { ...incident, client };
   }
 
+  #trackGap(hasGap: boolean, now: Millis): void {
+    if (this.#incident?.isRepaired !== false || this.#wasUnobserved) return;
+    const { gaps: earlierGaps = [], ...incident } = this.#incident;
+    const gaps = updateGaps(earlierGaps, !hasGap, now).slice(-maxEntries);
+    const hasGapEnded = !hasGap && earlierGaps.at(-1)?.to === null;
+    this.#incident = { ...incident, ...(gaps.length > 0 && { gaps }), ...(hasGapEnded && { until: now }) };
+  }
+
   /** Remembers the effects, and returns the faults without those that were effects a moment ago. */
   #dropLingeringEffects(faults: readonly IncidentFault[], effects: readonly Warning[], now: Millis) {
     for (const effect of effects) this.#explainedAtByWarning.set(getWarningKey(effect), now);
@@ -174,7 +188,7 @@ export class IncidentTracker {
     // After sleep, `now` is long after the last view, and that time belongs to no headline of the cluster.
     if (isKnownRestart) this.#accumulateHeadlineTime(now);
     this.#timedHeadline = null;
-    this.#wasUnobserved = true;
+    this.#wasUnobserved ||= !isGapInterruption(interruption);
     if (!isRestart) return null;
     const verdict = computeVerdict(view, now);
     this.#timedHeadline = { text: verdict.text, since: now };

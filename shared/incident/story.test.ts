@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildViewWithLinkFaults, partitionFaults } from '../../test/fakes/shared/linked.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
+import { withUnobserved } from '../../test/fakes/shared/unobserved.ts';
 import { buildWritingView } from '../../test/fakes/shared/writing.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Warning } from '../model/warning.ts';
@@ -72,7 +73,7 @@ it('does not call a healthy lab recovered while its client still fails', () => {
 });
 
 it('does not promise that Results has a fault of one second', () => {
-  const story = { startedAt: 0, faults: [], phase: 'recovered', healthyAt: 5000, client: null } as const;
+  const story = { startedAt: 0, faults: [], phase: 'recovered', healthyAt: 5000, client: null, gaps: [] } as const;
   expect([1000, 2000].map((repairedAt) => isLongEnoughToStore({ ...story, repairedAt }))).toEqual([false, true]);
 });
 
@@ -142,4 +143,10 @@ it('tells a wipe once, although its node is first down, and its server then lack
   const wipe: UserAct = { verb: 'wipe', nodes: ['node-3'], title: '', at: 500, endedAt: 4000 };
   expect(play([down('node-3'), failed], { acts: [wipe] }).at(-1)).toBe('fault: It is stopped');
   expect(play([down('node-3'), degraded, failed], { acts: [wipe] }).at(-1)).toBe('fault: It is stopped');
+});
+
+it('neither begins nor ends a story while replicas are unobserved', () => {
+  const unobserved = { ...healthy, databases: [withUnobserved(cluster(['up', 'up', 'up']), 'node-3')] };
+  const [before, during, inGap] = play([unobserved, failed, unobserved]);
+  expect([before, inGap]).toEqual([null, during]);
 });

@@ -1,3 +1,4 @@
+import { updateGaps, type ObservationGap } from '../model/gap.ts';
 import type { ClientOutcome } from '../model/incident.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
@@ -7,6 +8,7 @@ import type { Verdict } from '../verdict/verdict-types.ts';
 import { isTrialKind, type AttributedFault, type UserAct } from './acts.ts';
 import { updateClientOutcome } from './client-outcome.ts';
 import { isAftermath } from './faults.ts';
+import { hasObservationGap } from './gaps.ts';
 import { aftermathMs, hasActiveRun, incidentGapMs, isLabOff } from './incident-tracker.ts';
 import { continueFaults, type StoryFault } from './story-faults.ts';
 
@@ -25,6 +27,8 @@ export interface Story {
   readonly healthyAt: Millis | null;
   /** Null unless Keep writing was on. */
   readonly client: ClientOutcome | null;
+  /** The periods before its recovery in which the lab was not fully observed. */
+  readonly gaps: readonly ObservationGap[];
 }
 
 /** What is known about a lab at one moment. */
@@ -44,7 +48,9 @@ export interface StoryObservation {
 export function advanceStory(previous: Story | null, observation: StoryObservation): Story | null {
   const { view, faults, acts, verdict, writing, now } = observation;
   const interruption = findInterruption(view);
-  const isObserved = view.saving === undefined && view.unsettled !== true;
+  const hasGap = hasObservationGap(view);
+  // A fault that is no longer seen may only be out of sight.
+  const isObserved = view.saving === undefined && view.unsettled !== true && !(hasGap && faults.length === 0);
   // A lab whose nodes are all newer than the story was restored or deployed again.
   const isSameLab = previous !== null && (view.createdAt ?? 0) <= previous.startedAt;
   let story = isSameLab ? previous : null;
@@ -53,12 +59,13 @@ export function advanceStory(previous: Story | null, observation: StoryObservati
     if (hasFault && story?.phase === 'recovered' && !isRelapse(story, observation)) story = null;
     const isInTrial = acts.some(({ verb, endedAt }) => isTrialKind(verb) && endedAt === Infinity);
     if (story === null && hasFault && !isInTrial && !hasActiveRun(view) && !isLabOff(view, verdict))
-      story = { startedAt: now, faults: [], phase: 'fault', repairedAt: null, healthyAt: null, client: null };
+      story = { startedAt: now, faults: [], phase: 'fault', repairedAt: null, healthyAt: null, client: null, gaps: [] };
     if (story !== null) story = continueStory(story, observation);
   }
   if (story === null || isBlip(story)) return null;
   return {
     ...story,
+    gaps: updateGaps(story.gaps, !hasGap || story.phase === 'recovered', now),
     client: updateClientOutcome(story.client, writing, { from: getOnset(story), until: getEnd(story) }),
   };
 }

@@ -1,4 +1,7 @@
 import * as v from 'valibot';
+import { observationGap } from './gap.ts';
+
+const gaps = v.exactOptional(v.pipe(v.array(observationGap), v.readonly()));
 
 /**
  * What faults can mean for writes, the worst first.
@@ -19,8 +22,8 @@ const clientOutcome = v.object({
   sessionAt: v.number(),
   /** The difference between that session's count of lost writes and `lost`. */
   lostBefore: v.number(),
-  /** The periods without an acknowledged write, oldest first. `to` is null while one lasts. */
-  outages: v.array(v.object({ from: v.number(), to: v.nullable(v.number()) })),
+  /** The periods without an acknowledged write, oldest first, each as a `WritePause`. */
+  outages: v.array(v.object({ from: v.number(), to: v.nullable(v.number()), gaps })),
   /** The nodes whose client has failed while the client on another side of a partition could write. */
   failedOn: v.array(v.string()),
   lost: v.number(),
@@ -48,6 +51,8 @@ export const storedIncident = v.object({
   hadSideWithoutWrites: v.optional(v.literal(true)),
   /** Missing unless Keep writing was on, and in older records. */
   client: v.optional(clientOutcome),
+  /** The periods in which the lab was not fully observed, oldest first. Missing if there were none. */
+  gaps,
   /** The takeovers and fencings, oldest first, e.g. `node-2 became the primary`. Missing in older records. */
   reactions: v.optional(v.array(v.object({ happened: v.string(), at: v.number() }))),
   /** Oldest first. */

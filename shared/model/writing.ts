@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { ObservationGap } from './gap.ts';
 import type { Millis } from './observed.ts';
 
 /**
@@ -24,7 +25,7 @@ export type WritingWait =
   | 'snapshot'
   // Another run is in progress, e.g. one that compares the replicas of a split brain.
   | 'change'
-  // The computer is waking up or overloaded, or the engine is away or was restarted.
+  // The computer is waking up or overloaded, or the engine is slow, away or was restarted.
   | 'interruption'
   // So many writes are at risk that no more can be tracked.
   | 'copies';
@@ -85,6 +86,8 @@ export interface WritePause {
   readonly from: Millis;
   /** Null while it lasts. */
   readonly to: Millis | null;
+  /** The parts of it in which no write could be observed, oldest first. Missing if there are none. */
+  readonly gaps?: readonly ObservationGap[];
 }
 
 /** Returns how long an outage has lasted: from the last acknowledged write to the next one, or until `now`. */
@@ -114,6 +117,8 @@ export interface WritingView extends WriteCounts {
   readonly endedAt: Millis | null;
   /** For how long the computer has slept, or Quorate was suspended, since `startedAt`. Missing if it has not. */
   readonly asleepMs?: number;
+  /** For how long no write could be observed, apart from `asleepMs`. Missing if that has not happened. */
+  readonly unobservedMs?: number;
   /**
    * Acknowledged writes that could not be checked before a snapshot was restored, a trial began, or Keep writing ended.
    * They may be lost, but are not counted in `lost`.
@@ -151,6 +156,8 @@ export const storedWriting = v.object({
   until: v.number(),
   /** The time between `at` and `until` in which the computer slept or Quorate was suspended, if any. */
   asleepMs: v.optional(v.number()),
+  /** The other time in which no write could be observed, if any. */
+  unobservedMs: v.optional(v.number()),
   hasEnded: v.boolean(),
   /** The process that writes, and when it began to. Missing once Keep writing has ended. */
   process: v.optional(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
@@ -174,6 +181,7 @@ export function toStoredWriting(lab: string, view: WritingView, now: Millis): St
     ? Math.max(measureOutage(lastPause, until), view.longestPause ?? 0)
     : view.longestPause;
   const counts = { acknowledged, failed, atRisk, lost, unchecked };
-  const sleep = view.asleepMs === undefined ? {} : { asleepMs: view.asleepMs };
-  return { lab, at: startedAt, until, ...sleep, hasEnded: endedAt !== null, ...counts, longestPause, problem };
+  const { asleepMs, unobservedMs } = view;
+  const gaps = { ...(asleepMs !== undefined && { asleepMs }), ...(unobservedMs !== undefined && { unobservedMs }) };
+  return { lab, at: startedAt, until, ...gaps, hasEnded: endedAt !== null, ...counts, longestPause, problem };
 }

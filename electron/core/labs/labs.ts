@@ -6,6 +6,7 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
+import { showFailingClient, type FailingClientStore } from './failing-client.ts';
 import type { NodeWorkStore } from './node-work-store.ts';
 import { showNodeWork } from './status/excuses/node-work.ts';
 import { NodeExitTracker } from './node-exit-tracker.ts';
@@ -37,6 +38,8 @@ export interface LabsDependencies extends LabRecords {
   readonly now?: () => Millis;
   /** Knows which nodes a run is working on. Without it, views show the effects of such work as faults. */
   readonly nodeWork?: Pick<NodeWorkStore, 'getKnown' | 'read' | 'watch'>;
+  /** Knows in which labs Keep writing keeps failing. */
+  readonly failingClients?: Pick<FailingClientStore, 'getKnown' | 'read' | 'watch'>;
   /**
    * Which labs the inventory lists at first: `all` (the default), or `asked`, which means only those that callers use.
    * The scope widens to `all` once the list of labs is needed.
@@ -62,6 +65,7 @@ export class Labs {
   readonly #now: () => Millis;
   readonly #records: LabRecords;
   readonly #nodeWork: LabsDependencies['nodeWork'];
+  readonly #failingClients: LabsDependencies['failingClients'];
   readonly #exitTracker = new NodeExitTracker();
   readonly #recorder: FlightRecorder;
   readonly #inventory: EngineInventory;
@@ -77,7 +81,8 @@ export class Labs {
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
     this.#nodeWork = deps.nodeWork;
-    this.#recorder = new FlightRecorder(this.#now, deps.retainsPastViews, (view) => this.#showKnownWork(view));
+    this.#failingClients = deps.failingClients;
+    this.#recorder = new FlightRecorder(this.#now, deps.retainsPastViews, (view) => this.#toUserView(view));
     this.#inventory = new EngineInventory(
       {
         list: async (lab) => unmarkUserStops(await deps.engine.list(lab), (name) => this.#readHistory(name)),
@@ -135,14 +140,17 @@ export class Labs {
     needsUsage = true,
   ): () => void {
     let latestView: LabView | null = null;
-    let isWorkKnown = this.#nodeWork === undefined;
+    const unreadStores = new Set([this.#nodeWork, this.#failingClients].filter((store) => store !== undefined));
     const send = () => {
-      if (latestView !== null && isWorkKnown) onView(this.#showKnownWork(latestView));
+      if (latestView !== null && unreadStores.size === 0) onView(this.#toUserView(latestView));
     };
-    const stopWatchingWork = this.#nodeWork?.watch(lab, () => {
-      isWorkKnown = true;
-      send();
-    });
+    const stops = [...unreadStores].map((store) =>
+      store.watch(lab, () => {
+        unreadStores.delete(store);
+        send();
+      }),
+    );
+    const stopWatchingStores = () => stops.forEach((stop) => stop());
     const unsubscribe = this.#addWatcher(lab, {
       needsUsage,
       onView: (view) => {
@@ -150,18 +158,19 @@ export class Labs {
         send();
       },
       onEnd: (error) => {
-        stopWatchingWork?.();
+        stopWatchingStores();
         onEnd(error);
       },
     });
     return () => {
-      stopWatchingWork?.();
+      stopWatchingStores();
       unsubscribe();
     };
   }
 
-  #showKnownWork(view: LabView): LabView {
-    return showNodeWork(view, this.#nodeWork?.getKnown(view.name) ?? null);
+  #toUserView(view: LabView): LabView {
+    const withWork = showNodeWork(view, this.#nodeWork?.getKnown(view.name) ?? null);
+    return showFailingClient(withWork, this.#failingClients?.getKnown(view.name) ?? null);
   }
 
   /**
@@ -244,7 +253,8 @@ export class Labs {
     // Work that ends during the inspection can still be in the view.
     const workBefore = (await this.#nodeWork?.read(lab)) ?? null;
     const view = await this.inspect(lab, options);
-    return showNodeWork(view, (await this.#nodeWork?.read(lab)) ?? workBefore);
+    const [work, failingClient] = await Promise.all([this.#nodeWork?.read(lab), this.#failingClients?.read(lab)]);
+    return showFailingClient(showNodeWork(view, work ?? workBefore), failingClient ?? null);
   }
 
   /**

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
+import { withUnobserved } from '../../../test/fakes/shared/unobserved.ts';
 import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { Observed } from '../../../shared/model/observed.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 import { partitionFaults, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { ViewChanges } from './view-changes.ts';
@@ -271,4 +273,15 @@ test('the only server stops leading when its node dies, but not when it is merel
   expect(listActions(silent)).not.toContain('no-leader');
   expect(listActions(gone)).toContain('no-leader');
   expect(listActions(up)).toContain('leader');
+});
+
+test.each([[['node-1']], [['node-2', 'node-3']]])('reports nothing if %j are only unobserved', (nodes) => {
+  const changes = new ViewChanges();
+  const healthy = cluster(['up', 'up', 'up']);
+  const [node] = buildViewWithLinkFaults([], []).nodes;
+  const see = (database: typeof healthy, answers: Observed) =>
+    changesIn(changes, { databases: [database], nodes: node ? [{ ...node, answers }] : [] });
+  see(healthy, observed);
+  expect(see(withUnobserved(healthy, ...nodes), { ...observed, answers: false, asking: true })).toEqual([]);
+  expect(see(healthy, observed)).toEqual([]);
 });

@@ -22,6 +22,7 @@ type CreateDatabaseEvent = (action: string, attributes: Record<string, string>) 
  * - The first view only reports the leaders, the link faults, and where virtual addresses and gateways are.
  * - After that, every change is an event.
  * - If a source stops responding, its last values are remembered and compared with its next response.
+ * - A source that is only unobserved causes no event.
  * In an event's attributes, `was` is the old value and `is` the new value. An empty string means none, e.g. no leader.
  */
 export class ViewChanges {
@@ -82,7 +83,7 @@ export class ViewChanges {
       });
       const isQuorumKnown = quorum.state !== 'unknown';
       // No server reports anything once all are down, but none of them leads either.
-      const isLeaderKnown = isQuorumKnown || areAllServersDown(database);
+      const isLeaderKnown = (isQuorumKnown && !mayLeadUnobserved(database, quorum)) || areAllServersDown(database);
       const isLeaderless = database.traits.leaderless === true;
       return [
         ...(isLeaderKnown && isLeaderless ? this.#diffQuorum(id, quorum, createEvent) : []),
@@ -280,11 +281,12 @@ export class ViewChanges {
 
 /**
  * Returns a server's state for events: `responding`, `stopped` (its node runs, but the server does not) or `silent` (it
- * has not responded in time). Returns null if the node has no replica, before the server's first response, and while
+ * has not responded in time). Returns null if the node has no replica, while the server is unobserved, and while
  * the node is not running, which the engine reports.
  */
-function getServerState({ answers, asking, kind, observedAt }: Replica): string | null {
-  if (kind === 'none' || observedAt === null || asking === true) return null;
+function getServerState(replica: Replica): string | null {
+  const { answers, kind, observedAt } = replica;
+  if (kind === 'none' || observedAt === null || isUnobserved(replica)) return null;
   if (answers) return 'responding';
   if (kind === 'stopped') return 'stopped';
   return kind === 'unknown' ? 'silent' : null;
@@ -298,6 +300,10 @@ function createEntityEvent(action: string, key: string, attributes: Record<strin
 function formatHolders(entity: EntityView): string {
   return listEntityHolders(entity).join(', ');
 }
+
+/** Whether a database only seems to lack its leader or its quorum, because some of its replicas are unobserved. */
+const mayLeadUnobserved = ({ replicas, leaderlessSince }: DatabaseView, { state }: Quorum): boolean =>
+  state !== 'quorum' && state !== 'split' && leaderlessSince === undefined && replicas.some(isUnobserved);
 
 const areAllServersDown = ({ replicas }: DatabaseView): boolean =>
   replicas.length > 0 && replicas.every(({ kind }) => ['gone', 'stopped', 'none'].includes(kind));

@@ -7,8 +7,7 @@ import { advanceStory, getEnd, type Story } from '../../../shared/incident/story
 import type { HistoryEntry } from '../../../shared/model/history.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { WritingView } from '../../../shared/model/writing.ts';
-import { hasTrait, type Warning } from '../../../shared/model/warning.ts';
-import { FailingClient } from '../../../shared/incident/failing-client.ts';
+import { hasTrait } from '../../../shared/model/warning.ts';
 import { findInterruption } from '../../../shared/verdict/interruption.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
@@ -60,27 +59,11 @@ export class IncidentState {
 
   #history = $state.raw<readonly HistoryEntry[]>([]);
 
-  readonly #liveAnalysis = $derived.by(() => {
-    const { liveView: view } = this.lab;
-    const clientWarnings = JSON.parse(this.#clientWarningsJson) as readonly Warning[];
-    return this.#analyse(view && { ...view, warnings: [...view.warnings, ...clientWarnings] }, Infinity);
-  });
+  readonly #liveAnalysis = $derived.by(() => this.#analyse(this.lab.liveView, Infinity));
 
   readonly #canSomeClientWrite = $derived.by(
     () => this.surroundings.getWriting()?.clients.some(({ writes }) => writes === 'acknowledged') === true,
   );
-
-  readonly #failingClient = new FailingClient();
-
-  /** As JSON, so that the analysis only runs again if the warning changes. */
-  readonly #clientWarningsJson = $derived.by(() => {
-    const { liveView } = this.lab;
-    return JSON.stringify(
-      liveView === null
-        ? []
-        : this.#failingClient.listWarnings(liveView, this.surroundings.getWriting(), () => this.lab.presentTime),
-    );
-  });
 
   readonly #timeouts = new KnownTimeouts();
 
@@ -135,6 +118,7 @@ export class IncidentState {
       events: events.filter((event) => getEventTime(event) <= end),
       writtenDatabase,
       writePauses: story?.client?.outages ?? [],
+      gaps: story?.gaps ?? [],
     });
     // A repair's `riskWarning` describes the data that it loses.
     const safeRepairs = repairs.filter(({ riskWarning }) => riskWarning === null);

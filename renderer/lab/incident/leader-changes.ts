@@ -30,8 +30,11 @@ export function listLeaderChanges(input: StoryInput, since: Millis): readonly Re
       );
       return { kind: 'loss', text, at: first.at, icon: 'dot' };
     }
+    const roles = formatLeadingRoles(changed, databases);
+    if (group.every(({ isSameTerm }) => isSameTerm === true))
+      return { kind: 'takeover', text: words.remains(first.leader, roles), at: last.at, icon: 'dot' };
     const isSameLeader = [first, last].every(({ leader, previous }) => leader === previous);
-    const text = words.became(first.leader, formatLeadingRoles(changed, databases), isSameLeader);
+    const text = words.became(first.leader, roles, isSameLeader);
     const icon = hasElections(first.database) ? 'leader' : 'active';
     return { kind: 'takeover', text, at: last.at, icon, takeovers: group };
   });

@@ -14,12 +14,15 @@ export interface LeadershipReport {
   readonly leader: string | null | undefined;
   /** The last node that led before. Undefined in the first report of a recording, which is therefore no change. */
   readonly previous: string | undefined;
+  /** Set if that node leads in the same term as before, which means that there was no election. */
+  readonly isSameTerm?: boolean;
 }
 
 /** Lists who has led a database, oldest first. */
 export function listLeadership(database: DatabaseView, events: readonly LabEvent[]): readonly LeadershipReport[] {
   const reports: LeadershipReport[] = [];
   let previous: string | undefined;
+  let previousTerm: string | undefined;
   for (const event of events) {
     const { type, action, actor_id, attributes } = event;
     if (type === 'recorder') {
@@ -27,7 +30,9 @@ export function listLeadership(database: DatabaseView, events: readonly LabEvent
       reports.push({ database, at: getEventTime(event), leader: undefined, previous });
     } else if (actor_id === database.id && ['leader', 'active', 'no-leader', 'none-active'].includes(action)) {
       const leader = attributes['node'] ?? null;
-      reports.push({ database, at: getEventTime(event), leader, previous });
+      const isSameTerm = leader === previous && previousTerm !== undefined && attributes['term'] === previousTerm;
+      reports.push({ database, at: getEventTime(event), leader, previous, isSameTerm });
+      if (leader !== null) previousTerm = attributes['term'];
       previous = leader ?? previous;
     }
   }

@@ -3,9 +3,9 @@ import type { WritePause } from '../../../shared/model/writing.ts';
 import type { LeadershipReport } from './leadership.ts';
 
 /** The kinds of reaction. If the card has no room for all, it leaves out the last kinds first. */
-export const reactionKinds = ['writes', 'takeover', 'fencing', 'move', 'loss', 'detail'] as const;
+export const reactionKinds = ['writes', 'gap', 'takeover', 'fencing', 'move', 'loss', 'detail'] as const;
 
-/** Something that the cluster or its client was observed to do during an incident. */
+/** Something that the cluster or its client was observed to do during an incident, or a gap in that observation. */
 export interface Reaction {
   readonly kind: (typeof reactionKinds)[number];
   readonly text: string;

@@ -2,6 +2,7 @@ import { findLongestOutage } from '../../../shared/incident/client-outcome.ts';
 import { changeSettleMs, getEventTime } from '../../../shared/incident/onset.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { findFencer } from '../../../shared/model/fencing.ts';
+import { measureUnobservedMs, minShownGapMs } from '../../../shared/model/gap.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { labWords } from '../words.ts';
 import { listLeaderChanges, listSecondPrimaries } from './leader-changes.ts';
@@ -19,6 +20,7 @@ export function listReactions(input: StoryInput, since: Millis): readonly Reacti
     .filter(({ text }, index, all) => all.findIndex((one) => one.text === text) === index);
   return [
     ...listWriteChanges(input, since),
+    ...describeGaps(input),
     ...listFencings(input),
     ...listLeaderChanges(input, since),
     ...listSecondPrimaries(input, since),
@@ -52,6 +54,14 @@ function listWriteChanges({ lab, writePauses }: StoryInput, since: Millis): read
       const resumption: Reaction[] = to === null ? [] : [{ kind: 'writes', text, at: to, icon: 'ok', outage }];
       return hasEarlierCause ? resumption : [stop, ...resumption];
     });
+}
+
+/** Tells all gaps in one row, since those of a busy computer would fill the card. */
+function describeGaps({ lab, gaps = [] }: StoryInput): readonly Reaction[] {
+  const [first] = gaps;
+  const ms = measureUnobservedMs(gaps, 0, Math.max(lab.at, ...gaps.map(({ to }) => to ?? 0)));
+  if (first === undefined || ms < minShownGapMs) return [];
+  return [{ kind: 'gap', text: words.notObserved(ms, gaps.length), at: first.from, icon: 'dot' }];
 }
 
 function listFencings({ lab, faults }: StoryInput): readonly Reaction[] {

@@ -1,6 +1,7 @@
 import type { UserAct } from '../../../shared/incident/acts.ts';
 import type { StoryFault } from '../../../shared/incident/story-faults.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
+import type { ObservationGap } from '../../../shared/model/gap.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { WritePause } from '../../../shared/model/writing.ts';
 
@@ -16,4 +17,6 @@ export interface StoryInput {
   readonly writtenDatabase: string | undefined;
   /** The outages that Keep writing has measured in this incident, oldest first. */
   readonly writePauses: readonly WritePause[];
+  /** The periods of this incident in which the lab was not fully observed, if any. */
+  readonly gaps?: readonly ObservationGap[];
 }

@@ -262,3 +262,26 @@ it('names the databases that have got a second primary, once', () => {
     '+5 node-2 became a second active copy of OVN NB and OVN SB',
   ]);
 });
+
+it('tells no election within one term', () => {
+  const leadsIn = (seconds: number, term: string) => database(seconds, 'leader', { node: 'node-1', term });
+  const lastRow = (term: string) =>
+    tell(buildLab([{}, killed(10)]), [opened(0), leadsIn(1, '2'), database(11, 'no-leader'), leadsIn(15, term)]).at(-1);
+  expect(['2', '3'].map(lastRow)).toEqual(['+5 node-1 is still the leader', '+5 node-1 became the leader again']);
+});
+
+it('shows the gap in an outage, and explains no timer by it', () => {
+  const lab = buildLab([killed(10)]);
+  const events = failover(16);
+  const gaps = [{ from: at(12), to: at(24) }];
+  const { faults } = analyseFaults(lab, events);
+  const writePauses = [{ from: at(9.9), to: at(27), gaps }];
+  const rows = buildIncidentTimeline({ lab, events, acts: [], faults, writePauses, gaps, writtenDatabase: 'nb' });
+  expect(rows.map(({ text }) => text.replaceAll('\u00A0', ' '))).toEqual(
+    expect.arrayContaining([
+      'Quorate could not observe all nodes for 12 s',
+      'Writes resumed after 17.1 s (12.0 s not observed)',
+    ]),
+  );
+  expect(rows.filter(({ explanation }) => explanation !== undefined)).toEqual([]);
+});

@@ -1,3 +1,4 @@
+import { formatOutage } from '../../../shared/incident/client-outcome.ts';
 import { dropRepeatedLinkEvents, getEventTime } from '../../../shared/incident/onset.ts';
 import { formatLeadingRoles } from '../../../shared/incident/takeovers.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
@@ -5,7 +6,6 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { isCutFrom } from '../../../shared/model/replica.ts';
 import { measureOutage } from '../../../shared/model/writing.ts';
-import { formatOutageDuration } from '../../../shared/text/duration.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import { eventBurstMs } from '../recorder/marks.ts';
 import { collectSnapshotEvents } from '../recorder/snapshot-runs.ts';
@@ -94,7 +94,7 @@ function timeReactions(reactions: readonly Reaction[], causes: readonly Cause[])
 /** Adds its duration to the end of an outage, unless the time beside the row says the same. */
 function describeReaction({ text, outage, icon, at, afterMs }: TimedReaction): string {
   if (outage === undefined || icon !== 'ok' || text !== words.reactions.writesResumed) return text;
-  const duration = formatOutageDuration(measureOutage(outage, at));
+  const duration = formatOutage(outage, at);
   return words.after(afterMs) === `+${duration}` ? text : words.reactions.writesResumedAfter(duration);
 }
 
@@ -121,7 +121,9 @@ function findExplanation(reactions: readonly TimedReaction[], input: StoryInput)
   const reaction = hasOutage
     ? reactions.find(({ icon, cause }) => icon === 'ok' && cause === failover.reaction.cause)
     : failover.reaction;
-  if (reaction === undefined) return null;
+  // A time that spans a gap says nothing about a timer.
+  if (reaction === undefined || input.gaps?.some(({ from }) => from < reaction.at) || reaction.outage?.gaps)
+    return null;
   const ms = reaction.outage === undefined ? reaction.afterMs : measureOutage(reaction.outage, reaction.at);
   const text = explainWait(lab, failover.takeover.database, ms);
   return text === null ? null : { reaction, explanation: { ms, text } };

@@ -62,7 +62,9 @@ export const incidentWords = {
       moved: (entity: string, node: string) => `The ${entity} moved to ${node}`,
       memberStatus: (node: string, status: string) => `${node} was marked ${status}`,
       memberRole: (node: string, role: string) => `${node} got the role ${role}`,
-      notRecorded: 'This was not recorded, because the lab was not open all the time',
+      notRecorded: 'This was not recorded, because Quorate was not observing the lab at the time',
+      notObserved: (ms: number, count: number) =>
+        `Quorate could not observe all nodes for ${formatRoughDuration(ms)}${count > 1 ? `, in ${count} periods` : ''}`,
     },
     after: (ms: number) => `+${ms < 99_950 ? formatOutageDuration(ms) : formatRoughDuration(ms)}`,
     whyWait: (ms: number) => `Why ${formatOutageDuration(ms)}?`,

@@ -12,7 +12,7 @@ export const screenWords = {
     notRecorded: 'Not recorded',
     beforeFirstRecording: (until: number) => `The recording of this lab begins at ${formatTimeOfDay(until)}.`,
     labWasClosed: (from: number, until: number) =>
-      `This lab was not open from ${formatTimeOfDay(from)} to ${formatTimeOfDay(until)}, so its databases were not observed.`,
+      `From ${formatTimeOfDay(from)} to ${formatTimeOfDay(until)}, this lab was not open, or Quorate could not observe it.`,
     recordingUnavailable: 'The backend did not respond, so the recording is not available.',
     nodeDidNotExist: (node: string, at: number) => `${node} did not exist at ${formatTimeOfDay(at)}.`,
     asOfTime: (at: number, nodeFate: string | null) =>

@@ -43,6 +43,8 @@ export const writingWords = {
   ongoingOutage: (ms: number) => `Failing for ${formatOutageDuration(ms, true)}`,
   ongoingOutageOnOneSide: (ms: number) => `One side fails, ${formatOutageDuration(ms, true)}`,
   lastOutage: (ms: number) => `Last outage ${formatOutageDuration(ms)}`,
+  lastOutageWithGaps: (ms: number) => `Last outage ≤\u00A0${formatOutageDuration(ms)}`,
+  lastOutageWithGapsTip: (duration: string) => `The latest period without an acknowledged write: ${duration}`,
   lastOutageTip: 'The latest period without an acknowledged write. In a partition, it is measured on the largest side',
   cleanupFailed: 'Not ended cleanly',
   unpartitionedLane: 'Writes',

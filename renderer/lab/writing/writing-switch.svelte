@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { formatOutage } from '../../../shared/incident/client-outcome.ts';
   import { innerWidth } from 'svelte/reactivity/window';
   import { measureOutage } from '../../../shared/model/writing.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
@@ -27,6 +28,8 @@
     // `outage` is the latest period without an acknowledged write.
     if (outage === null) return null;
     const outageMs = measureOutage(outage, lab.tickTime);
+    if (outage.to !== null && outage.gaps !== undefined)
+      return { text: words.lastOutageWithGaps(outageMs), tip: words.lastOutageWithGapsTip(formatOutage(outage, 0)) };
     if (outage.to !== null) return { text: words.lastOutage(outageMs), tip: words.lastOutageTip };
     // If some client can still write, only one side of a partition is failing.
     const canSomeClientWrite = activeWriting.clients.some(({ writes }) => writes === 'acknowledged');

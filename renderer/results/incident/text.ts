@@ -1,4 +1,5 @@
 import { describeClientOutcome, findLongestOutage } from '../../../shared/incident/client-outcome.ts';
+import { measureUnobservedMs } from '../../../shared/model/gap.ts';
 import type { ClientOutcome, StoredIncident } from '../../../shared/model/incident.ts';
 import { measureOutage } from '../../../shared/model/writing.ts';
 import { formatOutageDuration } from '../../../shared/text/duration.ts';
@@ -42,9 +43,14 @@ function describeEnd({ isRepaired, isReplaced, until }: StoredIncident): string 
 /** Says what the client has suffered, as the incident card does. Null if it was off, or has suffered nothing. */
 function describeClient({ client, until }: StoredIncident): string | null {
   if (client === undefined) return null;
-  const outages = client.outages.map(({ from, to }) => ({ from, to: to ?? until }));
+  const outages = client.outages.map((outage) => ({ ...outage, to: outage.to ?? until }));
   const isPartial = client.isPartial || client.outages.some(({ to }) => to === null);
   return describeClientOutcome({ ...client, outages, isPartial }, () => until);
+}
+
+function describeGaps({ gaps = [], at, until }: StoredIncident): readonly string[] {
+  const ms = measureUnobservedMs(gaps, at, until);
+  return ms === 0 ? [] : [words.notObserved(formatObservedDuration(ms))];
 }
 
 function listClientFigures({ outages, lost, atRisk }: ClientOutcome, until: number): readonly ResultFigure[] {
@@ -87,7 +93,11 @@ export const incidentText: ResultKindFormatter<StoredIncident> = {
     return worst !== undefined && isRed(worst) ? worst.text : '';
   },
   getSummary: (incident) =>
-    `${describeEnd(incident)} ${incident.client === undefined ? words.notMeasured : words.measured}`,
+    [
+      describeEnd(incident),
+      ...describeGaps(incident),
+      incident.client === undefined ? words.notMeasured : words.measured,
+    ].join(' '),
   listFigures: ({ faults, headlines, client, until }) => {
     const redMs = sumShownMs(headlines.filter(isRed));
     return [

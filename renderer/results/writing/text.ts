@@ -46,6 +46,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
         ? words.wroteFor(formatObservedDuration(countedUntil - startedAt - asleepMs))
         : describeUnfinishedSession(countedUntil, wasInterrupted),
       asleepMs > 0 ? words.asleepFor(formatObservedDuration(asleepMs)) : [],
+      session.unobservedMs === undefined ? [] : words.unobservedFor(formatObservedDuration(session.unobservedMs)),
       hasLostWrites && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],
       // Why the session ended by itself, or why its rows could not be removed.

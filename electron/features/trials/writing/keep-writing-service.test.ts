@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StoredWriting, WritingView } from '../../../../shared/model/writing.ts';
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
+import type { FailingClient } from '../../../core/labs/failing-client.ts';
 import { createSeriesPrefix } from '../../../core/recipes/series.ts';
 import { KeepWritingService } from './keep-writing-service.ts';
 import { useFakeSleep } from '../../../../test/fakes/sleep.ts';
@@ -12,6 +13,7 @@ let lab: ExperimentLab;
 let writings: KeepWritingService;
 let view: WritingView;
 let kept: StoredWriting[];
+let failing: (FailingClient | null)[];
 let unwatch: () => void;
 
 function openBackend(most?: number): void {
@@ -19,7 +21,13 @@ function openBackend(most?: number): void {
     storeWriting: async (result: StoredWriting) => void kept.push(result),
     reportStoreFailure: vi.fn(),
   };
-  writings = new KeepWritingService(lab.runs, lab.stores.turns, results, most);
+  writings = new KeepWritingService(
+    lab.runs,
+    lab.stores.turns,
+    results,
+    { set: async (_lab, client) => void failing.push(client) },
+    most,
+  );
   unwatch = writings.watch('a', (next) => void (next !== null && (view = next)));
 }
 
@@ -41,6 +49,7 @@ const rows = async () => (await lab.state()).rows;
 
 beforeEach(async () => {
   kept = [];
+  failing = [];
   lab = await ExperimentLab.open();
   openBackend();
 });
@@ -84,6 +93,47 @@ it('does not count the time asleep as an outage', async ({ onTestFinished }) => 
   expect(Math.max(...kept.map(({ longestPause }) => longestPause ?? 0))).toBeLessThan(20_000);
   expect(kept.at(-1)?.asleepMs).toBeGreaterThanOrEqual(180_000);
   expect(kept.at(-1)?.asleepMs).toBeLessThan(183_000);
+});
+
+const allNodes = ['node-1', 'node-2', 'node-3'];
+
+async function holdChannels(count: number): Promise<void> {
+  const release = lab.channels.hold(...allNodes);
+  await seconds(count);
+  expect(view.state).toBe('waiting');
+  release();
+}
+
+it('counts no failure and no outage while the engine passes nothing on', async () => {
+  await writings.start('a');
+  await seconds(5);
+  await holdChannels(30);
+  await seconds(5);
+  expect(view).toMatchObject({ state: 'writing', failed: 0, lastPause: null, longestPause: null, lost: 0 });
+  await stop();
+  expect(kept.at(-1)?.unobservedMs).toBeGreaterThan(29_000);
+  expect(failing).toEqual([]);
+});
+
+it('lets an outage keep its length across a gap, and reports a client that keeps failing', async () => {
+  await writings.start('a');
+  await seconds(5);
+  lab.needsLogin = true;
+  await seconds(4);
+  await holdChannels(120);
+  expect(failing).toEqual([]);
+  await seconds(12);
+  expect(failing).toEqual([{ database: 'nb', node: 'node-3', server: 'node-1', error: 'no login' }]);
+  await holdChannels(5);
+  await seconds(5);
+  expect(failing).toHaveLength(1);
+  lab.needsLogin = false;
+  await seconds(3);
+  expect(failing.at(-1)).toBeNull();
+  expect(view.longestPause).toBeGreaterThan(145_000);
+  const [first, ...others] = view.lastPause?.gaps ?? [];
+  expect([Math.floor(((first?.to ?? 0) - (first?.from ?? 0)) / 10_000), others.length]).toEqual([12, 1]);
+  await stop();
 });
 
 it('has a client on each side, and loses exactly the writes of the old primary when it rejoins', async () => {

@@ -1,6 +1,7 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import { toStoredWriting, type WritingView } from '../../../../shared/model/writing.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
+import type { FailingClientStore } from '../../../core/labs/failing-client.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { Runs } from '../../../core/runs/runs.ts';
 import { createTrialBusyError } from '../open-trials.ts';
@@ -53,6 +54,7 @@ export class KeepWritingService {
     private readonly runs: Pick<Runs, 'getLabDeps' | 'isChangedByAnyProcess'>,
     private readonly coordinator: WritingCoordinator,
     private readonly results: Pick<Results, 'storeWriting' | 'reportStoreFailure'>,
+    private readonly failingClients: Pick<FailingClientStore, 'set'>,
     private readonly maxTrackedWrites: number = defaultMaxTrackedWrites,
   ) {}
 
@@ -89,6 +91,7 @@ export class KeepWritingService {
         maxTrackedWrites: this.maxTrackedWrites,
         isLabChanging: () => this.runs.isChangedByAnyProcess(labName, deps.engine),
         onTick,
+        onFailingClient: (client) => void this.failingClients.set(labName, client),
       });
       entry.activeSession = { session, ended: this.#runSession(entry, session, labName, deps) };
       onTick();
@@ -157,9 +160,9 @@ export class KeepWritingService {
     entry.activeSession = null;
     this.#publishView(entry, view);
     this.#scheduleCleanup(durationsMs.removalRetryInterval, labName, entry);
-    // The failed writes include those without a response, which may still be committed. The session's id marks its
+    // A write without a response, whether failed or unobserved, may still be committed. The session's id marks its
     // rows, and is null if it never began to write.
-    const mayGetLateWrites = view.failed > 0;
+    const mayGetLateWrites = view.failed > 0 || view.unobservedMs !== undefined;
     if (mayGetLateWrites && session.id !== null)
       this.#scheduleLateRemoval({ labName, deps }, entry, session.id, Date.now() + durationsMs.lateWriteWindow);
   }

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { hasElections } from '../../../../shared/model/replication.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Replica } from '../../../../shared/model/replica.ts';
-import type { Millis } from '../../../../shared/model/observed.ts';
+import { hasFailed, type Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import { getSeriesPrefix } from '../../../core/recipes/series.ts';
 import type { TestConnection } from '../../../core/recipes/test-client.ts';
@@ -132,7 +132,7 @@ export class LedgerChecker {
     if (wasDisconnected()) return;
     this.#recordLostWrites(missingWrites, replicas);
     if (didAnySideRespond && !isInconclusive(database, writes, missingWrites)) lastCheckedAt.lost = startedAt;
-    const wereRespondingReplicasRead = replicas.every((replica) => this.#wasRead(replica) || !replica.answers);
+    const wereRespondingReplicasRead = replicas.every((replica) => this.#wasRead(replica) || hasFailed(replica));
     updateWritesAtRisk(writesToPoll, replicas, round.nodesBySide, wereRespondingReplicasRead);
     if (wereRespondingReplicasRead) lastCheckedAt.atRisk = startedAt;
     ledger.forgetSafeWrites(

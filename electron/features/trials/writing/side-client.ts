@@ -1,3 +1,4 @@
+import { minShownGapMs } from '../../../../shared/model/gap.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
@@ -71,6 +72,7 @@ export class SideClient {
       node,
       series,
       client: this.batches.wrapClient(client),
+      channel: clients.dependencies.createChannelWatch(node),
       writeIntervalMs: clients.writeIntervalMs * (client.startsProcessPerRequest === true ? costlyIntervalFactor : 1),
       onChange: () => undefined,
       onServerEvent: () => undefined,
@@ -81,6 +83,12 @@ export class SideClient {
   /** Whether the client can only reach the database through the server on its own node. */
   get connectsOnlyToOwnNode(): boolean {
     return this.writer.client.addresses.every(({ node }) => node === this.node);
+  }
+
+  /** Whether nothing has been heard from the client's node for a while. */
+  get isUnobserved(): boolean {
+    const silence = this.writer.channel.silences.at(-1);
+    return silence?.to === null && Date.now() - silence.from >= minShownGapMs;
   }
 
   /** The series that can contain writes which have not been flushed to the ledger yet. */
@@ -117,7 +125,8 @@ export class SideClient {
   /**
    * Passes the results so far to the ledger, in the order of their writes. A write that is pending or has only just
    * failed is held back until a later flush (see {@link failureHoldBackMs}). The last flush holds nothing back, and it
-   * discards the failures if the client's own node is down.
+   * discards the failures if the client's own node is down. A write that met a silent channel has not failed, and its
+   * latency is not the cluster's.
    */
   flushResults(
     ledger: WriteLedger,
@@ -130,10 +139,11 @@ export class SideClient {
       nodeStateAtClose?: 'runs' | 'away';
     },
   ): void {
-    const { history } = this.writer;
+    const { history, channel } = this.writer;
     const { tracksDowntime, leader, nodeStateAtClose } = options;
     const isLastFlush = nodeStateAtClose !== undefined;
     const countsFailures = nodeStateAtClose !== 'away';
+    if (tracksDowntime && channel.isSilent) ledger.pauses.recordUnobserved(Date.now());
     if (tracksDowntime && this.#isHeldUpAtStart(ledger)) ledger.pauses.recordStall();
     for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWriteNumber)) {
       const { n, endedAt, result } = write;
@@ -142,7 +152,8 @@ export class SideClient {
       // Results are passed on in order, so a write that is held back also holds back the later ones.
       if (!isAcknowledged && !isLastFlush && isPendingOrRecent) break;
       this.#lastFlushedWriteNumber = n;
-      const isMeasurable = ledger.isMeasurable(write.sentAt);
+      const isMeasurable = ledger.isMeasurable(write.sentAt) && !channel.hasDisturbed(write);
+      if (tracksDowntime && !isMeasurable) ledger.pauses.recordUnobserved(write.sentAt);
       if (isAcknowledged)
         this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime && isMeasurable, leader);
       else if (countsFailures && isMeasurable && result !== null) this.#recordFailed(ledger, write, tracksDowntime);
@@ -161,7 +172,8 @@ export class SideClient {
   #isHeldUpAtStart(ledger: WriteLedger): boolean {
     const since = this.#writingSince;
     if (since === null || this.#lastFlushedWriteNumber > 0 || !ledger.isMeasurable(since)) return false;
-    return Date.now() - since > this.clients.scaleTimeout(slowStartMs);
+    const isDisturbed = this.writer.channel.hasDisturbed({ sentAt: since, endedAt: null });
+    return !isDisturbed && Date.now() - since > this.clients.scaleTimeout(slowStartMs);
   }
 
   /** Closes the client. Resolves when no write is in flight. */
@@ -205,12 +217,13 @@ export class SideClient {
   }
 
   /** Adds a failed write to the ledger. */
-  #recordFailed(ledger: WriteLedger, { n, sentAt, failureReason }: ClientWrite, tracksDowntime: boolean): void {
+  #recordFailed(ledger: WriteLedger, write: ClientWrite, tracksDowntime: boolean): void {
+    const { n, sentAt, endedAt, failureReason } = write;
     // Prefer a server's own message, if it has refused this write or a later one.
     const { lastRefusal } = this.batches;
     const error = lastRefusal !== null && lastRefusal.writeNumber >= n ? lastRefusal.message : failureReason;
     this.lastWrite = { ...this.lastWrite, writes: 'failed', error };
     ledger.recordFailed(this.writeCounts, this.placement.lane, sentAt);
-    if (tracksDowntime) ledger.pauses.recordFailed(sentAt);
+    if (tracksDowntime) ledger.pauses.recordFailed(sentAt, endedAt ?? sentAt);
   }
 }

@@ -90,12 +90,14 @@ export class WriteLedger {
   }
 
   /**
-   * Records that the lab was interrupted until this time, e.g. by sleep. The ongoing pause is not the cluster's then.
+   * Records that the lab was interrupted until this time.
+   * @param hasClusterRun false if the cluster stood still too, e.g. in sleep. The ongoing pause is not its own then
    */
-  recordInterruption(at: Millis): void {
+  recordInterruption(at: Millis, hasClusterRun = false): void {
     if (at <= this.#interruptedAt) return;
     this.#interruptedAt = at;
-    this.pauses.discardOngoingPause();
+    if (hasClusterRun) this.pauses.recordUnobserved(at);
+    else this.pauses.discardOngoingPause();
   }
 
   /** Records the computer's latest sleep as an interruption. Call it before reading `pauses` or `asleepMs`. */

@@ -258,12 +258,13 @@ export class WritingClientPool {
 }
 
 /**
- * Whether a client may remain on its node. It must move if the node is not in its new placement, or if it depends on
- * the server on its own node and only other nodes have one that responds.
+ * Whether a client may remain on its node. It must move if the node is not in its new placement. It also must if only
+ * other nodes have a server that responds, and it depends on the server on its own node or cannot be observed there.
  */
-function canStay({ node, connectsOnlyToOwnNode }: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
-  const needsOtherServer = connectsOnlyToOwnNode && respondingNodes.length > 0 && !respondingNodes.includes(node);
-  return nodes.includes(node) && !needsOtherServer;
+function canStay(client: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
+  const { node, connectsOnlyToOwnNode, isUnobserved } = client;
+  const hasBetterNode = respondingNodes.length > 0 && !respondingNodes.includes(node);
+  return nodes.includes(node) && !(hasBetterNode && (connectsOnlyToOwnNode || isUnobserved));
 }
 
 /** Whether two placements are for the same nodes of a partition, or both for the whole lab. */

@@ -1,16 +1,19 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { WritingState, WritingView, WritingWait } from '../../../../shared/model/writing.ts';
+import type { FailingClient } from '../../../core/labs/failing-client.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { ConditionWaiter, neverCancelled, catchFailureMessage } from '../condition-waiter.ts';
 import { createTrialClients } from '../clients/trial-clients.ts';
 import { createTrialRecord } from '../open-trials.ts';
 import { subscribeToLabViews, readTrialLab, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
 import { Trial } from '../trial.ts';
+import { FailureWatch } from './failure-watch.ts';
 import { WriteLedger } from './write-ledger.ts';
 import { runBackgroundTrial } from './leftover-rows.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 import { WritingClientPool } from './writing-client-pool.ts';
+import { isGapInterruption } from '../../../../shared/incident/gaps.ts';
 import { findInterruption } from '../../../../shared/verdict/interruption.ts';
 
 /** The interval between two passes of the session's loop. */
@@ -61,6 +64,8 @@ export interface WritingSessionDependencies {
   readonly maxTrackedWrites: number;
   /** Called several times a second, so that the view can be published. */
   readonly onTick: () => void;
+  /** Called when a client has begun to keep failing, and with null when that has ended. */
+  readonly onFailingClient: (client: FailingClient | null) => void;
 }
 
 /**
@@ -91,6 +96,7 @@ export class WritingSession {
   /** Whether the writes are suspended for an interruption, such as waking up, in which they would measure nothing. */
   #isInterrupted = false;
   #isStopped = false;
+  #failingClient: FailingClient | null = null;
   #currentCheck: Promise<void> = Promise.resolve();
   /** The at-risk counts at the end of the last trial, which the view shows once the session has ended. */
   #lastRisks: Pick<WritingView, 'atRisk' | 'atRiskGroups'> = { atRisk: null, atRiskGroups: [] };
@@ -112,6 +118,8 @@ export class WritingSession {
     const isCountFresh = this.#clientPool?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = atRiskGroups.reduce((sum, { count }) => sum + count, 0);
     const state = this.#getState();
+    const now = this.#ending?.at ?? Date.now();
+    const unobservedMs = pauses.unobservedMs + now - (pauses.unobservedSince ?? now);
     const isLostCountKnown = total.lost > 0 || isCountFresh.lost || this.#isEarlierCheckStillValid(state);
     const isAtRiskCountKnown = isCountFresh.atRisk || atRisk > 0;
     return {
@@ -120,6 +128,7 @@ export class WritingSession {
       startedAt: this.#startedAt,
       endedAt: this.#ending?.at ?? null,
       ...(asleepMs > 0 ? { asleepMs } : {}),
+      ...(unobservedMs > 0 ? { unobservedMs } : {}),
       ...total,
       // A count of 0 is only shown if a check backs it. Otherwise it is null, for unknown.
       lost: isLostCountKnown ? total.lost : null,
@@ -173,7 +182,8 @@ export class WritingSession {
     const { acknowledged, failed } = this.#ledger.total;
     if (this.#ending !== null) return 'ended';
     if (this.#isStopped) return 'stopping';
-    if (this.#waitReason !== null || this.#isInterrupted) return 'waiting';
+    if (this.#waitReason !== null || this.#isInterrupted || this.#ledger.pauses.unobservedSince !== null)
+      return 'waiting';
     const hasNoResultYet = acknowledged + failed === 0 && this.#ledger.pauses.latestPause === null;
     return hasNoResultYet ? 'starting' : 'writing';
   }
@@ -225,6 +235,7 @@ export class WritingSession {
     this.#clientPool = clientPool;
     const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
     const checkSchedule: CheckSchedule = { dueAt: 0, failures: [] };
+    const failureWatch = new FailureWatch();
     this.#waitReason = null;
     this.#isRunInProgress = false;
     // If none of the trial's original containers is left, the lab was destroyed or replaced.
@@ -237,19 +248,23 @@ export class WritingSession {
         const { view } = latest;
         const database = view === null ? undefined : findWrittenDatabase(lab, view);
         const isPausedForSnapshot = view?.saving !== undefined;
-        this.#isInterrupted = view !== null && findInterruption(view) !== null;
-        if (this.#isInterrupted) this.#ledger.recordInterruption(Date.now());
+        const interruption = view && findInterruption(view);
+        this.#isInterrupted = interruption !== null;
+        if (interruption !== null) this.#ledger.recordInterruption(Date.now(), isGapInterruption(interruption));
         const shouldWrite = this.#waitReason === null;
+        if (!shouldWrite) this.#ledger.pauses.recordUnobserved(Date.now());
         if (view === null || database === undefined || isPausedForSnapshot || this.#isInterrupted)
           clientPool.setWriting(false);
         // A failure to move the clients is ignored, because the next tick tries again.
         else await catchFailureMessage(clientPool.updatePlacements(view, database, shouldWrite));
         this.#startCheckIfDue(clientPool, checkSchedule);
+        this.#setFailingClient(view && failureWatch.update(view, lab.canary.database, this.view(), Date.now()));
       }
       if (this.#isStopped) await this.#drainWrites(clientPool);
       return null;
     } finally {
       unsubscribeFromViews();
+      this.#setFailingClient(null);
       this.#isInterrupted = false;
       const { atRisk, atRiskGroups } = this.view();
       this.#lastRisks = { atRisk, atRiskGroups };
@@ -259,6 +274,11 @@ export class WritingSession {
       if (!this.#isStopped) this.#ledger.pauses.discardOngoingPause();
       await writersClosed;
     }
+  }
+
+  #setFailingClient(client: FailingClient | null): void {
+    if (client !== this.#failingClient) this.dependencies.onFailingClient(client);
+    this.#failingClient = client;
   }
 
   /** Starts a check in the background, unless it is too early or the writes are suspended for a run. */
@@ -298,9 +318,6 @@ export class WritingSession {
     this.#isRunInProgress = true;
     if (this.#waitReason !== null) await this.#drainWrites(clientPool);
     if (kind in runsThatEndTrial) return kind;
-    // The ledger measures pauses, the periods in which no write succeeds. Discard an ongoing one, since its end would
-    // not be seen.
-    if (this.#waitReason !== null) this.#ledger.pauses.discardOngoingPause();
     // Remove the rows of the safe writes, so that the snapshot does not contain them.
     if (kind === 'take-snapshot') await this.#awaitBriefly(clientPool.removeSafeWrites());
     await coordinator.acknowledge(lab);
