@@ -244,7 +244,8 @@ export class Challenges {
   /**
    * Checks the goals against the lab, and ends the challenge as solved if all are met. If everything else is in order,
    * that includes the real loss of each node that the lab should be able to lose.
-   * @throws LabError 'input/*' if the lab has no challenge that is set up; 'lab/busy' during another check; 'engine/*'
+   * @throws LabError 'input/*' if the lab has no challenge that is set up; 'lab/busy' during another check; 'engine/*';
+   *   'step/timeout' if the machine is too slow for a result
    */
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.waitForWarning(lab, signal);
@@ -262,13 +263,15 @@ export class Challenges {
         return this.#lossTests.run(record, testedLab, test);
       }),
     );
+    const isSolved = goals.every(({ isMet }) => isMet === true);
+    const isConclusive = isSolved || goals.some(({ isMet }) => isMet === false);
     await this.#store.update(record, (stored) => ({
       ...stored,
       goals,
-      checks: stored.checks + 1,
+      checks: stored.checks + Number(isConclusive),
       checkedAt: Date.now(),
     }));
-    if (goals.every(({ isMet }) => isMet === true)) await this.#end(lab, 'solved');
+    if (isSolved) await this.#end(lab, 'solved');
     return this.#buildView(this.#store.require(lab));
   }
 

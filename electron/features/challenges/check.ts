@@ -1,4 +1,6 @@
+import { hasObservationGap } from '../../../shared/incident/gaps.ts';
 import type { ChallengeGoalView } from '../../../shared/model/challenge.ts';
+import { isUnobserved } from '../../../shared/model/observed.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 import { explainUnhealthy } from '../../../shared/verdict/health.ts';
@@ -8,6 +10,7 @@ import { waitUntilWritesWork } from '../trials/scripted/client-works.ts';
 import { runScriptedTrial } from '../trials/scripted/run-scripted.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
 import { findClientFailure } from './client-failure.ts';
+import { createUnmeasuredCheckError, runWithControl } from './control.ts';
 import { findTroubleWarnings } from './diagnose.ts';
 import { describeDisabledUnit } from './enabled-units.ts';
 import { toFinding, uncheckedFinding, type Finding } from './finding.ts';
@@ -23,6 +26,9 @@ import { describeWorkaround } from './workarounds.ts';
  * i.e. to stop changing.
  */
 const repairGraceMs = 5000;
+
+/** How long the check waits for nodes from which nothing is heard. */
+const observationTimeoutMs = 20_000;
 
 /**
  * Returns the three goals that solve a challenge: clients work (`client`), the fault tolerance is back (`margin`), and
@@ -50,7 +56,7 @@ export function buildChallengeGoals(
 /**
  * Tests a challenge's goals against the lab's current state, however the learner has repaired it. The test runs as a
  * trial, so that the rows which its client writes are removed afterwards.
- * @throws LabError 'cancelled' | 'engine/*'
+ * @throws LabError 'cancelled' | 'engine/*'; 'step/timeout' if the machine is too slow for a result
  */
 export async function checkChallengeGoals(
   challengeRecipe: ChallengeRecipe,
@@ -93,15 +99,19 @@ async function judgeGoals(
       () => lab.isHeadlineStable && describeFaultToleranceProblem() === null,
     ),
   ]);
+  await waitUntilObserved(lab);
   // If the first test has failed but the lab now looks repaired, test again: a client can need a moment to find a
   // server that has just returned.
   const deservesSecondTest = firstFinding.isMet !== true && describeFaultToleranceProblem() === null;
-  const clientFinding = deservesSecondTest ? await checkClients(client, client.timeoutMs) : firstFinding;
+  const clientFinding = deservesSecondTest
+    ? await runWithControl(lab, lab.clientNodes, () => checkClients(client, client.timeoutMs))
+    : firstFinding;
   const clientsWork = clientFinding.isMet === true;
   const writeAbility = canWrite(lab.view, /* lostNodes */ []);
   // In a split brain, every client can succeed although they write to different primaries.
   const isSplit = !writeAbility.canWrite && writeAbility.cause === 'split';
   const data = await checkEarlierData(client, setUp, clientsWork);
+  await waitUntilObserved(lab);
   const unsteadyProblem = lab.isHeadlineStable ? null : 'The cluster has not come to rest yet.';
   const findings = {
     client: isSplit ? toFinding('Clients do not all write to the same copy.') : clientFinding,
@@ -121,6 +131,21 @@ async function judgeGoals(
       : { isMet: null, seen: 'The loss of a node is tested when the other goals are met.' };
   }
   return { goals: buildChallengeGoals(redundancyBefore, findings), clientsWork };
+}
+
+/**
+ * Waits until all replicas are observed, and the headline has then had time to come to rest.
+ * @throws LabError 'step/timeout' if some stay unobserved, since the lab could not be judged
+ */
+async function waitUntilObserved(lab: TestedLab): Promise<void> {
+  if (!hasObservationGap(lab.view)) return;
+  await lab.waitUntil(
+    observationTimeoutMs * lab.timeoutFactor,
+    () => !hasObservationGap(lab.view) && lab.isHeadlineStable,
+  );
+  if (!hasObservationGap(lab.view)) return;
+  const nodes = lab.view.databases.flatMap(({ replicas }) => replicas.filter(isUnobserved).map(({ node }) => node));
+  throw createUnmeasuredCheckError(nodes.length === 0 ? lab.clientNodes : [...new Set(nodes)]);
 }
 
 /**

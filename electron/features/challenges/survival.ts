@@ -2,6 +2,7 @@ import { formatList, plural } from '../../../shared/text/sentences.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
 import { waitUntilWritesWork } from '../trials/scripted/client-works.ts';
 import { findClientFailure } from './client-failure.ts';
+import { runWithControl } from './control.ts';
 import { toFinding, type Finding } from './finding.ts';
 import type { LoseNodes } from './loss-tests.ts';
 import type { ChallengeSetUp, LabRedundancy } from './record.ts';
@@ -38,14 +39,14 @@ interface LossPlan {
  * Takes each set of nodes out of the lab in turn, and checks that the clients on the other nodes work and find the
  * earlier data. This finds what the headline does not know, such as a client that only has the address of one server.
  * It stops at the first loss that the lab does not survive.
- * @throws LabError 'cancelled' | 'engine/*'
+ * @throws LabError 'cancelled' | 'engine/*'; that of {@link runWithControl}
  */
 export async function testLosses(client: CanaryClient, plan: LossPlan): Promise<Finding> {
   const { lab } = client;
   for (const lost of plan.losses) {
     const survivors = lab.clientNodes.filter((node) => !lost.includes(node));
     const { result: finding, hasRecovered } = await plan.loseNodes(lost, {
-      whileLost: () => checkSurvivors(client, survivors, plan.setUp),
+      whileLost: () => runWithControl(lab, survivors, () => checkSurvivors(client, survivors, plan.setUp)),
       isRecovered: plan.isRecovered,
       recoveryTimeoutMs: recoveryTimeoutMs * lab.timeoutFactor,
     });
