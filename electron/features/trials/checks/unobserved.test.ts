@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { listExperimentFindings } from '../../../../shared/experiment/report-text.ts';
+import type { ApplicationReport } from '../../../../shared/model/application.ts';
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
+import { withoutHeldOutput } from '../experiment/silences.ts';
 
 let lab: ExperimentLab;
 beforeEach(async () => {
@@ -41,6 +43,13 @@ test('the downtime of a drill keeps its length if the silence lies between failu
   const { drill } = await lab.follow(started);
   expect(drill?.outcome).toBe('recovered');
   expect(drill?.writes.longestGap).toBeGreaterThan(17_000);
+});
+
+test('a pause in the output of an application is not its own if it ends with a silence', () => {
+  const [own, held] = [10_000, 30_000].map((to) => ({ from: to - 8000, to, faults: ['Kill'], hasErrors: false }));
+  const report = { stalls: [own, held], longestSilence: held } as unknown as ApplicationReport;
+  const silences = [{ node: 'node-1', from: 22_000, to: 30_100 }];
+  expect(withoutHeldOutput(report, silences)).toEqual({ stalls: [own], longestSilence: null });
 });
 
 test('an experiment reports a silent primary as unobserved, and a killed one as a gap', async () => {

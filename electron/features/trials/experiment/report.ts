@@ -4,7 +4,7 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WithChangedTimers } from '../../../../shared/model/timer.ts';
 import { checkHistory, type FinalRead } from '../checks/check-history.ts';
 import type { ResolvedExperiment } from './preview.ts';
-import type { ClientSilences } from './silences.ts';
+import { withoutHeldOutput, type ClientSilences } from './silences.ts';
 import type { RowReadResult } from '../clients/trial-rows.ts';
 import { findWrittenDatabase } from '../trial-lab.ts';
 import { describeRollbackFailure, type Trial } from '../trial.ts';
@@ -112,7 +112,7 @@ export function buildExperimentView(
     stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // `left` lists what the rollback could not undo.
     left: trial.rollbackFailures.map(describeRollbackFailure),
-    ...(application && { application }),
+    ...(application && { application: withoutHeldOutput(application, unobserved) }),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { ApplicationReport } from '../../../../shared/model/application.ts';
 import type { ClientHistory, NodeSilence, WriteGap } from '../../../../shared/model/experiment.ts';
 import { measureUnobservedMs } from '../../../../shared/model/gap.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
@@ -9,6 +10,21 @@ import type { Trial } from '../trial.ts';
 import { defaultWriteIntervalMs } from '../write-history.ts';
 
 const minGapMs = getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 });
+
+/**
+ * Leaves out the pauses in an application's output that ended when a silence did. The engine has then probably held the
+ * output too.
+ */
+export function withoutHeldOutput(report: ApplicationReport, silences: readonly NodeSilence[]): ApplicationReport {
+  const wasHeld = (pause: { readonly to: number }) => silences.some(({ to }) => Math.abs(pause.to - to) <= minGapMs);
+  const { stalls: allStalls = [], longestSilence, ...rest } = report;
+  const stalls = allStalls.filter((stall) => !wasHeld(stall));
+  return {
+    ...rest,
+    ...(stalls.length > 0 && { stalls }),
+    longestSilence: longestSilence !== null && wasHeld(longestSilence) ? null : longestSilence,
+  };
+}
 
 /** Records when nothing was heard from the nodes of an experiment's clients, although they were running. */
 export class ClientSilences {
