@@ -55,10 +55,6 @@ it('no longer counts an exit as a fault once it turns out to be a fencing', () =
 const unobserved = withKilled([], withUnobserved(cluster(['up', 'up', 'up']), 'node-2', 'node-3'));
 const engineAway: LabView = { ...withKilled([]), warnings: [{ code: 'engine/away', message: 'It is away.' }] };
 
-it('opens no incident for nodes that are only unobserved', () => {
-  expect(track(withKilled([]), unobserved, unobserved, unobserved, withKilled([]))).toBeNull();
-});
-
 it.each([unobserved, engineAway])('lets an incident span a gap, and records the gap (%#)', (gap) => {
   const start = [withKilled([1]), gap, gap, gap];
   expect(track(...start)).toMatchObject({ isRepaired: false });

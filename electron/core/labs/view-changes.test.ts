@@ -278,9 +278,9 @@ test('the only server stops leading when its node dies, but not when it is merel
 test.each([[['node-1']], [['node-2', 'node-3']]])('reports nothing if %j are only unobserved', (nodes) => {
   const changes = new ViewChanges();
   const healthy = cluster(['up', 'up', 'up']);
-  const [node] = buildViewWithLinkFaults([], []).nodes;
+  const { nodes: labNodes } = buildViewWithLinkFaults([healthy], []);
   const see = (database: typeof healthy, answers: Observed) =>
-    changesIn(changes, { databases: [database], nodes: node ? [{ ...node, answers }] : [] });
+    changesIn(changes, { databases: [database], nodes: labNodes.map((node) => ({ ...node, answers })) });
   see(healthy, observed);
   expect(see(withUnobserved(healthy, ...nodes), { ...observed, answers: false, asking: true })).toEqual([]);
   expect(see(healthy, observed)).toEqual([]);

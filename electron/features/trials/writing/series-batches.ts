@@ -22,7 +22,13 @@ export class SeriesBatches {
   #hasRegisteredAny = false;
   #isClosed = false;
   readonly #pendingRequests = new Set<Promise<unknown>>();
-  /** The most recent write that a server has refused, with the server's message. */
+  #lastAcceptingServer: ServerEndpoint | null = null;
+  /** The newest write that this server has refused. */
+  #refusedByLastAcceptingServer = 0;
+  /**
+   * The most recent write that a server has refused, with the server's message. That of the server which took the last
+   * write wins, since a standby refuses every write.
+   */
   lastRefusal: { readonly writeNumber: number; readonly message: string } | null = null;
 
   /**
@@ -80,10 +86,13 @@ export class SeriesBatches {
           // A connection throws 'source/unreadable' if the server refuses a request, and 'source/silent' if the outcome
           // is unknown.
           const isRefusal = error instanceof LabError && error.code === 'source/unreadable';
-          if (isRefusal) this.lastRefusal = { writeNumber, message: error.message };
+          if (isRefusal && this.#refusedByLastAcceptingServer !== writeNumber)
+            this.lastRefusal = { writeNumber, message: error.message };
+          if (isRefusal && remote === this.#lastAcceptingServer) this.#refusedByLastAcceptingServer = writeNumber;
           throw error;
         }
         this.#serverByWrite.set(writeNumber, remote.node);
+        this.#lastAcceptingServer = remote;
         return true;
       },
     });
