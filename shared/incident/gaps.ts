@@ -7,6 +7,12 @@ import { findInterruption } from '../verdict/interruption.ts';
 export const isGapInterruption = ({ code }: Warning): boolean =>
   !['computer/waking', 'engine/restarted', 'lab/starting'].includes(code);
 
+/** Returns the interruption that affects a whole lab, or null. Silent nodes leave the others to be observed. */
+export function findFullInterruption(view: Pick<LabView, 'warnings'>): Warning | null {
+  const interruption = findInterruption(view);
+  return interruption?.code === 'computer/overloaded' ? null : interruption;
+}
+
 /** Whether a view leaves out a part of a running cluster, so that the absence of a fault proves nothing. */
 export function hasObservationGap(view: Pick<LabView, 'databases' | 'warnings'>): boolean {
   const interruption = findInterruption(view);

@@ -25,7 +25,7 @@ export type WritingWait =
   | 'snapshot'
   // Another run is in progress, e.g. one that compares the replicas of a split brain.
   | 'change'
-  // The computer is waking up or overloaded, or the engine is slow, away or was restarted.
+  // The computer is waking up, the engine is away or was restarted, or nothing is heard from the client's node.
   | 'interruption'
   // So many writes are at risk that no more can be tracked.
   | 'copies';

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
+import { findFullInterruption } from '../../../shared/incident/gaps.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 import { findInterruption } from '../../../shared/verdict/interruption.ts';
+import { assumeCase } from '../../../shared/verdict/unobserved.ts';
 import { ProcessRecords } from '../../lib/state/process-records.ts';
 
 const failingClient = v.object({
@@ -27,8 +29,8 @@ export class FailingClientStore extends ProcessRecords<FailingClient> {
 
 /** Adds the outage and the warning of a failing client, unless the view already says that clients cannot write. */
 export function showFailingClient(view: LabView, client: FailingClient | null): LabView {
-  if (client === null || view.saving !== undefined || findInterruption(view) !== null) return view;
-  if (!canWrite(view, /* lostNodes */ []).canWrite) return view;
+  if (client === null || view.saving !== undefined || findFullInterruption(view) !== null) return view;
+  if (!canWrite(assumeCase(view, 'best'), /* lostNodes */ []).canWrite) return view;
   const { database, node, server, error } = client;
   const warning: Warning = {
     code: 'client/refused',
@@ -41,9 +43,14 @@ export function showFailingClient(view: LabView, client: FailingClient | null): 
   };
   // Nothing shows that other clients fail too.
   const outage = { why: `the writes of Keep writing on ${node} fail`, partly: true } as const;
+  const notice = findInterruption(view);
   return {
     ...view,
     databases: view.databases.map((one) => (one.id === database ? { ...one, outage } : one)),
-    warnings: [...view.warnings, warning],
+    // Beside a fault that was observed, the notice about silent nodes is only a remark.
+    warnings: [
+      ...view.warnings.map((one) => (one === notice ? { ...one, informational: true as const } : one)),
+      warning,
+    ],
   };
 }

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
@@ -236,4 +237,12 @@ test('derives its events from the view that users see', () => {
   const onEvents = vi.fn();
   recorder.subscribe(view.name, onEvents);
   expect(actions(onEvents.mock.calls[0]![0])).toEqual(['start']);
+});
+
+test('goes on recording while only some nodes are silent', () => {
+  const flightRecorder = new FlightRecorder(() => 2000);
+  const warnings = [{ code: 'computer/overloaded', message: 'Quorate hears nothing from node-2.' } as const];
+  flightRecorder.setObserving('a', true);
+  flightRecorder.recordView({ ...buildViewWithLinkFaults([], []), name: 'a', at: 1000, warnings });
+  expect(flightRecorder.getPastView('a', 1500).view).toMatchObject({ warnings });
 });

@@ -7,7 +7,8 @@ import type { EngineEvent, FoundResources } from '../../engines/found-resources.
 import { isNodeDisconnected } from './lab-view.ts';
 import { PastViews } from './past-views.ts';
 import { ViewChanges } from './view-changes.ts';
-import { findInterruption, splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
+import { findFullInterruption } from '../../../shared/incident/gaps.ts';
+import { splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
 import { describeSuspension, type Suspension } from '../../lib/suspensions.ts';
 
 /** The number of events stored per lab. The oldest are dropped first. */
@@ -144,7 +145,7 @@ export class FlightRecorder {
   recordView(view: LabView, network: LogicalNetwork | null = null): void {
     const history = this.#getOrCreateHistory(view.name);
     if (history.changeDetector === null && history.interruption === null) return;
-    const interruption = findInterruption(view);
+    const interruption = findFullInterruption(view);
     // The start of a lab is observed, and its elections are worth recording.
     if (interruption === null || interruption.code === 'lab/starting') this.setObserving(view.name, true);
     else if (interruption.code !== history.interruption)

@@ -3,6 +3,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingView } from '../../../../shared/model/writing.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
+import { assumeCase } from '../../../../shared/verdict/unobserved.ts';
 import type { FailingClient } from '../../../core/labs/failing-client.ts';
 
 /** The observers need some seconds to find a fault, and a client needs some to reconnect after one. */
@@ -16,16 +17,16 @@ export class FailureWatch {
 
   /** Returns the client that keeps failing, or null. Call it regularly. */
   update(view: LabView, database: string, writing: WritingView, now: Millis): FailingClient | null {
-    const writability = canWrite(view, /* lostNodes */ []);
+    const writability = canWrite(assumeCase(view, 'best'), /* lostNodes */ []);
     const isExplained = !writability.canWrite && writability.cause !== 'unknown';
     if (isExplained) this.#explainedAt = now;
     const { lastPause: outage, clients } = writing;
-    if (isExplained || outage?.to !== null || clients.some(({ writes }) => writes === 'acknowledged'))
+    if (outage?.to !== null || clients.some(({ writes }) => writes === 'acknowledged'))
       return (this.#failingClient = null);
     const since = Math.max(outage.from, this.#explainedAt);
     const observedMs = now - since - measureUnobservedMs(outage.gaps ?? [], since, now);
     const client = clients.find(({ writes }) => writes === 'failed');
-    // The finding outlasts a gap in the observation, or a busy computer would turn the headline green again.
+    // The finding stays until a write succeeds, or the headline would turn green after each gap and each other fault.
     if (client !== undefined && observedMs >= graceMs)
       this.#failingClient ??= { database, node: client.node, server: client.server, error: client.error };
     return this.#failingClient;

@@ -13,8 +13,7 @@ import { WriteLedger } from './write-ledger.ts';
 import { runBackgroundTrial } from './leftover-rows.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 import { WritingClientPool } from './writing-client-pool.ts';
-import { isGapInterruption } from '../../../../shared/incident/gaps.ts';
-import { findInterruption } from '../../../../shared/verdict/interruption.ts';
+import { findFullInterruption, isGapInterruption } from '../../../../shared/incident/gaps.ts';
 
 /** The interval between two passes of the session's loop. */
 const tickIntervalMs = 250;
@@ -248,7 +247,7 @@ export class WritingSession {
         const { view } = latest;
         const database = view === null ? undefined : findWrittenDatabase(lab, view);
         const isPausedForSnapshot = view?.saving !== undefined;
-        const interruption = view && findInterruption(view);
+        const interruption = view && findFullInterruption(view);
         this.#isInterrupted = interruption !== null;
         if (interruption !== null) this.#ledger.recordInterruption(Date.now(), isGapInterruption(interruption));
         const shouldWrite = this.#waitReason === null;
