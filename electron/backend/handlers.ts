@@ -307,14 +307,12 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
           runs.keepRunsOfEarlierLabs(list);
           push(list);
         }),
-      lab: ({ lab, boundPortsOnly, usage }, push, end) => {
+      lab: ({ lab, boundPortsOnly, usage = true, reducedPace = false }, push, end) => {
         // `boundPortsOnly` shrinks each view to the OVN ports that are bound to a chassis.
-        const stopWatchingLab = labs.watch(
-          lab,
-          boundPortsOnly ? (view) => push(withBoundPorts(view)) : push,
-          end,
-          usage,
-        );
+        const stopWatchingLab = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end, {
+          needsUsage: usage,
+          allowsReducedPace: reducedPace,
+        });
         const stopRecordingIncidents = deps.incidents?.track(lab);
         return () => {
           stopRecordingIncidents?.();

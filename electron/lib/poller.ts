@@ -1,9 +1,11 @@
+import { fullPace, type Pace } from './pace.ts';
+
 /**
  * Runs a poll again and again, and never two at once. Its timer does not keep the process running.
  */
 export class Poller {
   readonly #closed = new AbortController();
-  #timer: NodeJS.Timeout | undefined;
+  #stopTimer: () => void = () => {};
   #isPolling = false;
   #isRequested = false;
 
@@ -11,10 +13,12 @@ export class Poller {
    * @param poll resolves to the pause before the next poll in ms, or to null for none until one is requested. Its
    *   signal aborts when the poller is closed
    * @param onPolled called after each poll, unless the poller is closed
+   * @param pace may lengthen the pauses
    */
   constructor(
     private readonly poll: (signal: AbortSignal) => Promise<number | null>,
     private readonly onPolled: () => void = () => {},
+    private readonly pace: Pace = fullPace,
   ) {}
 
   get isPolling(): boolean {
@@ -38,18 +42,18 @@ export class Poller {
 
   /** Polls after a pause, in place of any poll that is scheduled. */
   schedule(pauseMs: number): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.request(), pauseMs).unref();
+    this.#stopTimer();
+    this.#stopTimer = this.pace.after(pauseMs, () => this.request());
   }
 
   close(): void {
     this.#closed.abort();
-    clearTimeout(this.#timer);
+    this.#stopTimer();
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#closed;
-    clearTimeout(this.#timer);
+    this.#stopTimer();
     [this.#isPolling, this.#isRequested] = [true, false];
     const pauseMs = await this.poll(signal).finally(() => (this.#isPolling = false));
     if (signal.aborted) return;

@@ -45,8 +45,14 @@ export const topicSchemas = {
    * The view of a lab. The lab's observers run while this topic has a subscriber.
    * - `boundPortsOnly` leaves out the logical ports that are not bound to a node, which screens do not need.
    * - `usage: false` turns off the measurement of CPU and memory.
+   * - `reducedPace` lets the lab be polled less often while nothing changes, unless something else needs the full pace.
    */
-  lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
+  lab: v.strictObject({
+    lab: v.string(),
+    boundPortsOnly: v.optional(v.boolean()),
+    usage: v.optional(v.boolean()),
+    reducedPace: v.optional(v.boolean()),
+  }),
   /** The logical network of a lab with OVN. */
   network: labNameInput,
   /** All events so far, then new ones, in batches. */

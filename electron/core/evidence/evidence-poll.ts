@@ -2,6 +2,7 @@ import { toWireError } from '../../../shared/errors.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { Poller } from '../../lib/poller.ts';
 import type { EvidencePart, ReadEvidence } from './evidence-source.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** One kind of evidence. */
 export interface EvidenceSource {
@@ -34,6 +35,7 @@ export class EvidencePoll {
   constructor(
     private readonly source: EvidenceSource,
     private readonly onChange: () => void,
+    private readonly pace?: Pace,
   ) {}
 
   /** True while the first read of a node is awaited. */
@@ -70,7 +72,7 @@ export class EvidencePoll {
     };
     const reportDelay = () => publish({ gaps: [`The ${subject} of ${node.node} have not been read yet.`] });
     let retryMs = firstRetryMs;
-    const poller = new Poller(async (signal) => {
+    const poll = async (signal: AbortSignal) => {
       let isFinal = node.state !== 'running';
       const part = await read(node, signal).catch((thrown: unknown): EvidencePart => {
         isFinal = false;
@@ -83,7 +85,8 @@ export class EvidencePoll {
       const pauseMs = Math.min(retryMs, intervalMs);
       retryMs = 2 * pauseMs;
       return pauseMs;
-    });
+    };
+    const poller = new Poller(poll, undefined, this.pace);
     const patienceTimer = setTimeout(reportDelay, patienceMs * (node.timeoutFactor ?? 1)).unref();
     const reading: Reading = { stateKey: getStateKey(node), poller, patienceTimer, part: null };
     this.#readingByNode.set(node.node, reading);

@@ -3,6 +3,7 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** What the sources of evidence need from the watch of their lab. */
 export interface EvidenceContext {
@@ -10,6 +11,7 @@ export interface EvidenceContext {
   readonly engine: NodeAccess;
   readonly recipe: Recipe;
   readonly now: () => Millis;
+  readonly pace?: Pace;
   /** Reads when any Quorate process has last changed the lab. Zero if that is not known. */
   readonly readLastChangeTime: () => Promise<Millis>;
   /** To be called when a source has something new, so that a new view is built. */

@@ -40,11 +40,15 @@ export class LabEvidence {
       read: (node, signal) => readDownInterfaces(context.engine, node, signal),
     };
     const sources = [this.#logs, files, interfaces];
-    this.#polls = sources.map((source) => new EvidencePoll(source, context.onChange));
+    this.#polls = sources.map((source) => new EvidencePoll(source, context.onChange, context.pace));
     // What a program rewrites by itself needs no explanation as long as nothing is wrong.
     const read: ReadEvidence = (node, signal) =>
       readFileChanges(context.engine, node, context.recipe, signal, { omitsRewrites: true });
-    this.#healthyFiles = new EvidencePoll({ subject: 'files', intervalMs: 60_000, read }, context.onChange);
+    this.#healthyFiles = new EvidencePoll(
+      { subject: 'files', intervalMs: 60_000, read },
+      context.onChange,
+      context.pace,
+    );
   }
 
   /** True while the last view lacks evidence that is being read. */

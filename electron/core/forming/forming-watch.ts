@@ -21,6 +21,7 @@ import { askNodes } from './ask-nodes.ts';
 import { formatCommandLine } from '../steps/command-line.ts';
 import { hasElections } from '../../../shared/model/replication.ts';
 import { findStrayEntry } from './stray-entry.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** A running lab, as far as its forming depends on it. */
 export interface WatchedLab {
@@ -164,12 +165,13 @@ export class FormingWatch extends PolledSource {
     private readonly context: {
       readonly engine: Engine;
       readonly now: () => Millis;
+      readonly pace?: Pace;
       readonly onChange: () => void;
       /** Called when the nodes have got new baselines. */
       readonly onFormed: () => void;
     },
   ) {
-    super(context.now);
+    super(context.now, context.pace);
   }
 
   /** Null if nothing is left to form, or that is not known yet. */

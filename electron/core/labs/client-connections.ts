@@ -5,6 +5,7 @@ import type { NodeAccess } from '../../engines/node-access.ts';
 import { Poller } from '../../lib/poller.ts';
 import { tryRead } from '../../lib/try-read.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 const pollIntervalMs = 1500;
 const timeoutMs = 3000;
@@ -39,8 +40,9 @@ export class ClientConnectionPoll {
     private readonly engine: Pick<NodeAccess, 'exec'>,
     private readonly listNodes: () => readonly FoundNode[],
     onChange: () => void,
+    pace?: Pace,
   ) {
-    this.#poller = new Poller(() => this.#poll(), onChange);
+    this.#poller = new Poller(() => this.#poll(), onChange, pace);
     this.#poller.request();
   }
 

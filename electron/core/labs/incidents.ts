@@ -69,6 +69,8 @@ export class IncidentRecorder {
           stopWatchingWriting();
           finishTracking();
         },
+        // The pages decide how closely the lab is observed.
+        { needsUsage: false, allowsReducedPace: true },
       );
       tracked.stopWatching = () => {
         stopWatchingLab();

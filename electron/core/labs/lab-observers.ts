@@ -21,6 +21,7 @@ import { UsagePoll } from './usage-poll.ts';
 import { shouldFormCluster } from '../recipes/by-hand.ts';
 import { FormingWatch, listNodesJoinedByHand } from '../forming/forming-watch.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** Well below the timeout of an inspection, so that the files of absent servers can still be read within it. */
 const firstResponsesMs = 4000;
@@ -50,6 +51,7 @@ export interface LabObserverDependencies {
   readonly recorder: FlightRecorder;
   readonly now: () => Millis;
   readonly records: LabRecords;
+  readonly pace: Pace;
 }
 
 /**
@@ -67,7 +69,7 @@ export class LabObservers {
   readonly failedRepairs: FailedRepairs | null;
   /** Finds what is new in the logs and files of the nodes. It is null until a watcher needs it. */
   evidence: LabEvidence | null = null;
-  /** The poll of processor and memory usage. It is null until a watcher needs it. */
+  /** The poll of processor and memory usage. It is null while no watcher needs it. */
   usagePoll: UsagePoll | null = null;
   /** The poll of the connections of client nodes. It is null while the lab has none. */
   clientConnections: ClientConnectionPoll | null = null;
@@ -86,13 +88,14 @@ export class LabObservers {
     private readonly recipe: Recipe,
     private readonly onChange: () => void,
   ) {
-    const { lab, engine, records, now } = dependencies;
+    const { lab, engine, records, now, pace } = dependencies;
     this.#createdAt = now();
     const { findSnapshotInProgress, watchHistory } = records;
     this.productObserver = recipe.observe({
       request: resources.request,
       engine,
       now,
+      pace,
       onChange,
       getLinks: () => resources.links,
       isFormed: () => shouldFormCluster(resources.request) || this.formingWatch?.hasFormed === true,
@@ -147,14 +150,15 @@ export class LabObservers {
   /** Passes the lab's current nodes on to each source. It also starts the optional sources that are needed. */
   followNodes({ needsUsage, needsEvidence }: { readonly needsUsage: boolean; readonly needsEvidence: boolean }): void {
     const { listing, nodes, links } = this.resources;
-    const { engine, records, now } = this.dependencies;
+    const { engine, records, now, pace } = this.dependencies;
     const { onChange } = this;
     if (needsEvidence && records.gathersEvidence === true) this.evidence ??= this.#openEvidence();
     this.snapshotWatch?.updateNodes(listing.nodes);
-    if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange });
+    if (!needsUsage) this.usagePoll?.close();
+    this.usagePoll = needsUsage ? (this.usagePoll ?? new UsagePoll({ engine, now, onChange })) : null;
     this.usagePoll?.setNodes(listing.nodes);
     if (listNodesJoinedByHand(listing).length > 0)
-      this.formingWatch ??= new FormingWatch({ engine, now, onChange, onFormed: () => this.#renewEvidence() });
+      this.formingWatch ??= new FormingWatch({ engine, now, pace, onChange, onFormed: () => this.#renewEvidence() });
     this.#followClients();
     this.productObserver.updateNodes(withTimeoutFactor(nodes, links));
   }
@@ -167,13 +171,14 @@ export class LabObservers {
   }
 
   #openEvidence(): LabEvidence {
-    const { lab, engine, now } = this.dependencies;
+    const { lab, engine, now, pace } = this.dependencies;
     const { recipe, onChange } = this;
     return new LabEvidence({
       lab,
       engine,
       recipe,
       now,
+      pace,
       readLastChangeTime: () => this.#readLastChangeTime(),
       onChange,
     });
@@ -189,7 +194,12 @@ export class LabObservers {
   #followClients(): void {
     const { resources, dependencies, onChange } = this;
     if (listClientNodes(resources.listing).length > 0) {
-      this.clientConnections ??= new ClientConnectionPoll(dependencies.engine, () => resources.listing.nodes, onChange);
+      this.clientConnections ??= new ClientConnectionPoll(
+        dependencies.engine,
+        () => resources.listing.nodes,
+        onChange,
+        dependencies.pace,
+      );
       return;
     }
     this.clientConnections?.close();

@@ -178,7 +178,7 @@ test('measures the usage of the nodes only for a watcher that wants it', async (
   await lab.labs.listSummaries();
   const stats = vi.spyOn(lab.engine, 'stats');
   vi.useFakeTimers();
-  lab.labs.watch('a', vi.fn(), vi.fn(), false);
+  lab.labs.watch('a', vi.fn(), vi.fn(), { needsUsage: false });
   await Promise.all([lab.labs.inspect('a', { timeoutMs: 100 }), vi.advanceTimersByTimeAsync(5000)]);
   expect(stats).not.toHaveBeenCalled();
   lab.watch();

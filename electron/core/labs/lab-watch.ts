@@ -15,6 +15,8 @@ import type { Catalogue } from '../recipes/catalogue.ts';
 import { suspensions, type Suspension } from '../../lib/suspensions.ts';
 import { isAboutInterruption } from '../../../shared/verdict/interruption.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { Pace } from '../../lib/pace.ts';
+import { fingerprintState } from './state-fingerprint.ts';
 
 /** What views need to know about a run that begins or ends. */
 export interface RunFacts {
@@ -23,7 +25,7 @@ export interface RunFacts {
   readonly removedNodes?: readonly string[];
 }
 
-export interface LabWatchDependencies extends LabObserverDependencies {
+export interface LabWatchDependencies extends Omit<LabObserverDependencies, 'pace'> {
   readonly recipes: Catalogue;
   readonly exitTracker: NodeExitTracker;
   /** Called when the lab's entry in lists may have changed. */
@@ -49,6 +51,8 @@ export class LabWatch {
   readonly #watchers = new Set<LabWatcher>();
   readonly #resources: LabResources;
   readonly #views: LabViewBuilder;
+  readonly #pace = new Pace(() => this.#scheduleView());
+  #stateFingerprint = '';
   #runId: string | null = null;
   #hasExisted = false;
   #isDeploy = false;
@@ -63,7 +67,9 @@ export class LabWatch {
 
   constructor(private readonly dependencies: LabWatchDependencies) {
     this.#resources = new LabResources(dependencies.lab, dependencies.recipes);
-    this.#views = new LabViewBuilder(dependencies, this.#resources, () => this.#scheduleView());
+    this.#views = new LabViewBuilder({ ...dependencies, pace: this.#pace }, this.#resources, () =>
+      this.#scheduleView(),
+    );
   }
 
   get runId(): string | null {
@@ -96,7 +102,7 @@ export class LabWatch {
 
   /** True once every source has responded or timed out. Also true if there is nothing to observe. */
   get settled(): boolean {
-    return this.#observers?.settled ?? true;
+    return !this.#pace.isCatchingUp && (this.#observers?.settled ?? true);
   }
 
   /** The warnings of the product's observer, without secrets. */
@@ -131,6 +137,7 @@ export class LabWatch {
     // Poll for open runs only while this backend has no run of its own. At this moment, no other process is changing
     // the lab, so there is no warning about that, and views need not wait for the first poll.
     this.#observers?.followOpenRuns(runId, /* initial warning */ null);
+    this.#choosePace();
     this.#scheduleView();
   }
 
@@ -141,6 +148,7 @@ export class LabWatch {
     this.#views.handleListing();
     this.#hasExisted ||= !this.#resources.isEmpty;
     this.#observers?.openRunWatch?.poll();
+    this.#pace.hurry();
     if (this.isWatched || this.#observers !== null) this.#observe();
     this.#scheduleView();
   }
@@ -150,12 +158,15 @@ export class LabWatch {
     this.#watchers.add(watcher);
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
+    this.#choosePace();
     this.#observe();
     this.#checkForSleep();
     const view = this.#isSnapshotStateUnknown ? null : this.buildView();
-    if (view !== null) watcher.onView(view);
+    if (view !== null) this.#sendView(watcher, view);
     return () => {
-      if (!this.#watchers.delete(watcher) || this.isWatched) return;
+      if (!this.#watchers.delete(watcher)) return;
+      this.#choosePace();
+      if (this.isWatched) return;
       this.#closeTimer = setTimeout(() => this.#closeObservers(), watcher.needsOneView === true ? 0 : lingerMs);
       this.#closeTimer.unref();
     };
@@ -205,7 +216,8 @@ export class LabWatch {
   }
 
   #openObservers(recipe: Recipe): LabObservers {
-    const observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#scheduleView());
+    const dependencies = { ...this.dependencies, pace: this.#pace };
+    const observers = new LabObservers(dependencies, this.#resources, recipe, () => this.#scheduleView());
     observers.followOpenRuns(this.#runId);
     return observers;
   }
@@ -234,6 +246,7 @@ export class LabWatch {
     this.#throttle.cancel();
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
+    this.#pace.setReduced(false);
     if (this.#observers === null) return;
     this.#observers.close();
     this.#observers = null;
@@ -250,6 +263,17 @@ export class LabWatch {
   /** True while it is unknown whether a snapshot or a fault has paused a node. No view is sent during that time. */
   get #isSnapshotStateUnknown(): boolean {
     return this.#observers?.snapshotWatch?.isPauseCauseKnown === false;
+  }
+
+  /** Without a watcher, the pace stays as it is until the observers close. */
+  #choosePace(): void {
+    if (!this.isWatched) return;
+    const isAllowed = [...this.#watchers].every(({ allowsReducedPace }) => allowsReducedPace === true);
+    this.#pace.setReduced(isAllowed && this.#runId === null);
+  }
+
+  #sendView(watcher: LabWatcher, view: LabView): void {
+    if (watcher.needsCurrentViews !== true || !this.#pace.isCatchingUp) watcher.onView(view);
   }
 
   #scheduleView(): void {
@@ -269,12 +293,15 @@ export class LabWatch {
     const observations = this.#views.readObservations(this.#viewContext);
     const view = this.buildView(observations);
     if (view === null) return;
+    const previousFingerprint = this.#stateFingerprint;
+    this.#stateFingerprint = fingerprintState(view);
+    if (this.#stateFingerprint !== previousFingerprint) this.#pace.hurry();
     // A view that was built without observers only has the engine's listing, and is not worth keeping.
     if (view.observed) {
       this.dependencies.recorder.recordView(view, observations?.network ?? null);
       this.#lastSeen = toLastSeen(view, this.#resources.listing);
       this.dependencies.onSummaryChange();
     }
-    for (const watcher of [...this.#watchers]) watcher.onView(view);
+    for (const watcher of [...this.#watchers]) this.#sendView(watcher, view);
   }
 }

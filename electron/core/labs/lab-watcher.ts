@@ -10,6 +10,10 @@ export interface LabWatcher {
   readonly needsUsage: boolean;
   /** Whether it needs the evidence, and the warnings that follow from it. Default: true. */
   readonly needsEvidence?: boolean;
+  /** Set if its views may be some seconds old. The lab's pace is reduced while that is so for all its watchers. */
+  readonly allowsReducedPace?: boolean;
+  /** Set if it acts on views, and so must get none that rests on the polls of a reduced pace. */
+  readonly needsCurrentViews?: boolean;
   /** Set if no further watcher is expected after this one, so that the observers close at once when it leaves. */
   readonly needsOneView?: boolean;
   /**

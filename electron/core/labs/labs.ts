@@ -130,14 +130,17 @@ export class Labs {
    * Sends the current view of a lab, then each new view. The lab is only observed while it has watchers. A lab can be
    * watched before a run has created it. The views are meant for users; see {@link showNodeWork}.
    * @param onEnd gets null when the lab is destroyed, or an error if there is no such lab
-   * @param needsUsage whether to measure the processor and memory usage of the nodes
+   * @param needs by default, the usage of the nodes is measured, and the lab is polled at the full pace
    * @returns a function that unsubscribes
    */
   watch(
     lab: string,
     onView: (view: LabView) => void,
     onEnd: (error: WireError | null) => void,
-    needsUsage = true,
+    {
+      needsUsage = true,
+      allowsReducedPace = false,
+    }: Partial<Pick<LabWatcher, 'needsUsage' | 'allowsReducedPace'>> = {},
   ): () => void {
     let latestView: LabView | null = null;
     const unreadStores = new Set([this.#nodeWork, this.#failingClients].filter((store) => store !== undefined));
@@ -153,6 +156,7 @@ export class Labs {
     const stopWatchingStores = () => stops.forEach((stop) => stop());
     const unsubscribe = this.#addWatcher(lab, {
       needsUsage,
+      allowsReducedPace,
       onView: (view) => {
         latestView = view;
         send();
@@ -268,7 +272,8 @@ export class Labs {
 
   /** Waits until `unmet` returns null for a view of the lab; see {@link waitForView}. */
   waitFor(lab: string, unmet: (view: LabView) => string | null, options: WaitOptions): Promise<void> {
-    return waitForView(lab, (watcher) => this.#addWatcher(lab, watcher), { ...options, unmet });
+    const subscribe = (watcher: LabWatcher) => this.#addWatcher(lab, { ...watcher, needsCurrentViews: true });
+    return waitForView(lab, subscribe, { ...options, unmet });
   }
 
   /**

@@ -38,7 +38,7 @@ afterEach(() => {
 });
 
 function openPage(): void {
-  labs.watch('a', (next) => (view = next), vi.fn(), false);
+  labs.watch('a', (next) => (view = next), vi.fn(), { needsUsage: false });
   const save = async (incident: StoredIncident) => void incidents.push(incident);
   new IncidentRecorder(
     labs,

@@ -42,7 +42,7 @@ export interface ViewContext {
   readonly isDeploy: boolean;
 }
 
-interface ViewBuilderDependencies extends Pick<LabObserverDependencies, 'lab' | 'now'> {
+interface ViewBuilderDependencies extends Pick<LabObserverDependencies, 'lab' | 'now' | 'pace'> {
   readonly exitTracker: NodeExitTracker;
 }
 
@@ -70,7 +70,7 @@ export class LabViewBuilder {
     private readonly resources: LabResources,
     private readonly onChange: () => void,
   ) {
-    this.#debouncer = new ProblemDebouncer(onChange);
+    this.#debouncer = new ProblemDebouncer(onChange, dependencies.pace);
     this.#start = new StartAfterRestart(dependencies.now, onChange);
     this.#interruptions = new Interruptions(this.#start, onChange);
   }
@@ -164,7 +164,7 @@ export class LabViewBuilder {
   /** Forgets for how long each problem has persisted. */
   resetDebouncer(): void {
     this.#debouncer.close();
-    this.#debouncer = new ProblemDebouncer(this.onChange);
+    this.#debouncer = new ProblemDebouncer(this.onChange, this.dependencies.pace);
   }
 
   /** Forgets what only holds while the lab is observed without a break. */

@@ -2,6 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /**
  * The intervals and delays of a {@link ClientPath}, which checks the *path* from clients to one server: whether they
@@ -44,6 +45,7 @@ export interface PathOptions {
    */
   readonly connectFrom: (clientNode: string) => Promise<void>;
   readonly now: () => Millis;
+  readonly pace: Pace;
   readonly onChange: () => void;
   /** Called when the path begins to fail, before the failure is confirmed and reported. */
   readonly onFirstFailure?: () => void;
@@ -97,7 +99,8 @@ export class ClientPath {
     const stateBefore = this.#serialiseState();
     const wasFailing = this.#isFailing();
     this.#recordResult(latestResult, startedAt);
-    this.#stopTimer = nodeTimers.after(this.#getNextDelayMs(), () => void this.#check());
+    const timers = this.#isFailing() && this.isPending ? nodeTimers : this.options.pace;
+    this.#stopTimer = timers.after(this.#getNextDelayMs(), () => void this.#check());
     if (!wasFailing && this.#isFailing()) onFirstFailure?.();
     if (this.#serialiseState() !== stateBefore) onChange();
   }

@@ -365,6 +365,7 @@ class ClientPaths implements ObserverPart {
         return probe.attempt({ ...target, clientNode, sockets, timeout: timeoutMs * sockets.timeoutFactor });
       },
       now: lab.now,
+      pace: lab.pace,
       onChange: lab.reportChange,
       // The same fault may keep clients from the other servers, whose next check can be 20 s away.
       onFirstFailure: () => this.#paths.forEach((path) => path.checkNow()),

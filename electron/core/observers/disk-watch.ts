@@ -96,7 +96,7 @@ class DiskSource extends PolledSource {
   #faults: DiskFaults | null = null;
 
   constructor(private readonly options: SourceOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

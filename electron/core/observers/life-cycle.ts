@@ -4,7 +4,6 @@ import { isSameProblem, type Warning } from '../../../shared/model/warning.ts';
 import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
 import type { LabSockets } from '../../engines/nodes/lab-sockets.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import { LabNodes } from './lab-nodes.ts';
@@ -25,6 +24,7 @@ import type {
   ObserverSource,
   ProductWatch,
 } from './observed-lab.ts';
+import { fullPace, type Pace } from '../../lib/pace.ts';
 
 /** The delay of the new view after a response that changes nothing. Many such responses then share one view. */
 const unchangedViewDelayMs = 1500;
@@ -38,10 +38,14 @@ const unchangedViewDelayMs = 1500;
  */
 export function observeWith(openWatch: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
-    const channels = new NodeChannels(context.engine, {
-      onSilenceChange: () => lifeCycle.reportChange(),
-      onReconnected: () => lifeCycle.follow(channels.nodes),
-    });
+    const channels = new NodeChannels(
+      context.engine,
+      {
+        onSilenceChange: () => lifeCycle.reportChange(),
+        onReconnected: () => lifeCycle.follow(channels.nodes),
+      },
+      context.pace,
+    );
     const lifeCycle = new LifeCycle({ ...context, engine: channels.engine }, channels.sockets, openWatch);
     // Each of these starts its own polling, and returns a function that adds its results to the observations.
     const decorators = [
@@ -77,6 +81,7 @@ class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
   readonly engine: NodeAccess;
   readonly now: () => Millis;
+  readonly pace: Pace;
   readonly nodes = new LabNodes();
   readonly #parts: ObserverPart[] = [];
   readonly #debouncer: ProblemDebouncer;
@@ -98,7 +103,8 @@ class LifeCycle implements ObservedLab {
     this.request = context.request;
     this.engine = context.engine;
     this.now = context.now;
-    this.#debouncer = this.addPart(new ProblemDebouncer(this.reportChange));
+    this.pace = context.pace ?? fullPace;
+    this.#debouncer = this.addPart(new ProblemDebouncer(this.reportChange, this.pace));
     this.#watch = this.addPart(openWatch(this));
   }
 
@@ -127,7 +133,7 @@ class LifeCycle implements ObservedLab {
 
   /** Reports a response that changed nothing. The new view is delayed, unless a real change comes first. */
   readonly reportUnchanged = (): void => {
-    if (!this.#isClosed) this.#cancelDelayedView ??= nodeTimers.after(unchangedViewDelayMs, this.reportChange);
+    if (!this.#isClosed) this.#cancelDelayedView ??= this.pace.after(unchangedViewDelayMs, this.reportChange);
   };
 
   addPart<P extends ObserverPart>(part: P): P {

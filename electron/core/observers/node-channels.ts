@@ -6,6 +6,7 @@ import type { ChannelListener } from '../../engines/nodes/node-sockets.ts';
 import { withOverrides } from '../../lib/with-overrides.ts';
 import type { ObservedNode } from './node-sources.ts';
 import { repeatUntilObserved } from './silent-nodes.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** The channels through which one observer reaches the nodes of a lab, and what is known about their state. */
 export class NodeChannels {
@@ -18,15 +19,16 @@ export class NodeChannels {
   /** By the id of a node that the engine does not reach, or whose new sources have yet to respond: since when. */
   readonly #unobservedSince = new Map<string, Millis>();
 
-  constructor(engine: NodeAccess, { onSilenceChange, onReconnected }: ChannelListener) {
-    this.sockets = new LabSockets(engine, (id) => ({
+  constructor(engine: NodeAccess, { onSilenceChange, onReconnected }: ChannelListener, pace?: Pace) {
+    const observe = (id: string): ChannelListener => ({
       onSilenceChange,
       onReconnected: () => {
         this.#reconnections.set(id, (this.#reconnections.get(id) ?? 0) + 1);
         this.#unobservedSince.set(id, this.#getClock(id)?.silentSince ?? Date.now());
         onReconnected();
       },
-    }));
+    });
+    this.sockets = new LabSockets(engine, observe, pace);
     const exec: NodeAccess['exec'] = (id, argv, options) =>
       repeatUntilObserved(
         this.#getClock(id),

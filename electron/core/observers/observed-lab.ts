@@ -8,6 +8,7 @@ import type { LabNodes } from './lab-nodes.ts';
 import type { HasPersisted } from './problem-debouncer.ts';
 import type { NodeSources, WatchedNode } from './node-sources.ts';
 import type { Observations } from './observer.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /**
  * A component of an observer, e.g. a poller or a probe, which lives as long as the lab is observed. All its members are
@@ -78,6 +79,8 @@ export interface ObservedLab {
    */
   readonly isFormed: boolean;
   readonly now: () => Millis;
+  /** Schedules every routine poll, so that a lab on Home costs little. The nodes' sockets have the same pace. */
+  readonly pace: Pace;
   /**
    * Returns the milliseconds since the last source got its first result, and 0 until then. In a large lab, that result
    * can come seconds after observation began.

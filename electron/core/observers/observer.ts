@@ -12,6 +12,7 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { DiskFaults } from '../../../shared/model/disk.ts';
 import type { WorkloadsView } from '../../../shared/model/workloads.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */
 export interface Observations {
@@ -71,6 +72,8 @@ export interface ObserveContext {
   readonly getLinks?: () => KnownLinks;
   /** See `ObservedLab.isFormed`. Missing if the lab always is. */
   readonly isFormed?: () => boolean;
+  /** Missing if the lab is always polled at the full pace. */
+  readonly pace?: Pace;
 }
 
 /** Observes one lab: keeps connections to its servers open, or polls them, and reports what they say. */

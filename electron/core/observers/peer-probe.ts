@@ -180,6 +180,7 @@ class PeerProbe implements ObserverPart {
       listClients: () => [route.from],
       connectFrom: attempt,
       now: lab.now,
+      pace: lab.pace,
       onChange: lab.reportChange,
     });
   }

@@ -66,7 +66,7 @@ class NodePollSource<Report> extends PolledSource {
     private readonly options: SourceOptions,
     private readonly nodePoll: NodePoll<Report>,
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

@@ -1,5 +1,5 @@
 import type { Millis } from '../../../shared/model/observed.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
+import { fullPace, type Pace } from '../../lib/pace.ts';
 
 /** How long a busy machine or a starting server can take to respond. */
 const slowResponseMs = 10_000;
@@ -20,7 +20,10 @@ export abstract class PolledSource {
   #lastResultJson: string | null = null;
   readonly #createdAt: Millis;
 
-  constructor(private readonly now: () => Millis) {
+  constructor(
+    private readonly now: () => Millis,
+    private readonly pace: Pace = fullPace,
+  ) {
     this.#createdAt = now();
   }
 
@@ -142,6 +145,6 @@ export abstract class PolledSource {
   protected scheduleNextPoll(): void {
     this.#stopTimer();
     if (this.isActive && !this.#isPolling)
-      this.#stopTimer = nodeTimers.after(this.getPollIntervalMs(), () => void this.poll());
+      this.#stopTimer = this.pace.after(this.getPollIntervalMs(), () => this.poll());
   }
 }

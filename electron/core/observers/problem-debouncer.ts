@@ -1,5 +1,6 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /** Records that the problem `key` exists now. @returns whether it has persisted for at least `durationMs` */
 export type HasPersisted = (key: string, durationMs: number) => boolean;
@@ -25,8 +26,14 @@ export class ProblemDebouncer {
   #roundAt: Millis = 0;
   #stopTimer: () => void = () => {};
 
-  /** @param onDue called when the next problem has persisted long enough, so that another round is needed */
-  constructor(private readonly onDue?: () => void) {}
+  /**
+   * @param onDue called when the next problem has persisted long enough, so that another round is needed
+   * @param pace is hurried until then, since a problem that nobody polls again would seem to persist
+   */
+  constructor(
+    private readonly onDue?: () => void,
+    private readonly pace?: Pace,
+  ) {}
 
   /** True if, in the last round, some problem had not persisted long enough yet. */
   get waiting(): boolean {
@@ -68,6 +75,7 @@ export class ProblemDebouncer {
     this.#sinceByProblem = currentSinceByProblem;
     this.#hasHadAllData ||= hasAllData;
     this.#hasPendingProblems = Number.isFinite(msUntilNextDue);
+    if (this.#hasPendingProblems) this.pace?.hurry(msUntilNextDue);
     this.#stopTimer();
     if (this.#hasPendingProblems && this.onDue !== undefined)
       this.#stopTimer = nodeTimers.after(msUntilNextDue, this.onDue);

@@ -23,7 +23,7 @@ export class RunningProgramsSource extends PolledSource {
     private readonly options: SourceOptions,
     private readonly names: readonly string[],
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

@@ -151,12 +151,15 @@ export class ServicePoller implements ObserverPart {
     // An unresponsive node gets no more quick polls, so count them all as used.
     polled.pollCount = output === null ? maxQuickPolls : polled.pollCount + 1;
     const pollAgain = () => {
-      const isStillRequested = lab.now() - polled.lastRequestedAt <= lingerMs;
+      const isStillRequested = lab.now() - polled.lastRequestedAt <= lingerMs + lab.pace.maxDelayMs;
       if (isStillRequested) return void this.#poll(node, polled);
       this.#forget(node);
       lab.reportChange();
     };
-    polled.cancelNextPoll = nodeTimers.after(isInconclusive(polled) ? quickIntervalMs : normalIntervalMs, pollAgain);
+    // A crash loop only shows to frequent polls.
+    const isSteady = !isInconclusive(polled) && ![...services.values()].some(({ isCrashing }) => isCrashing);
+    const timers = isSteady ? lab.pace : nodeTimers;
+    polled.cancelNextPoll = timers.after(isInconclusive(polled) ? quickIntervalMs : normalIntervalMs, pollAgain);
     lab.reportChange();
   }
 

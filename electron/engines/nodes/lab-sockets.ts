@@ -1,6 +1,7 @@
 import type { FoundNode } from '../found-resources.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { NodeSockets, type ChannelListener } from './node-sockets.ts';
+import type { Pace } from '../../lib/pace.ts';
 
 /**
  * Holds one `NodeSockets` for each node of a lab. The lab's sources share them, so that each node runs only a single
@@ -13,11 +14,12 @@ export class LabSockets {
   constructor(
     private readonly engine: Pick<NodeAccess, 'attach'>,
     private readonly observe?: (id: string) => ChannelListener,
+    private readonly pace?: Pace,
   ) {}
 
   /** Returns the sockets of a node, creating them on first use. @param id the engine's id of the node */
   getForNode(id: string): NodeSockets {
-    const sockets = this.#byId.get(id) ?? new NodeSockets(this.engine, id, this.observe?.(id));
+    const sockets = this.#byId.get(id) ?? new NodeSockets(this.engine, id, this.observe?.(id), this.pace);
     this.#byId.set(id, sockets);
     return sockets;
   }

@@ -8,6 +8,7 @@ import { buildNodeProgramCommand } from '../commands/program.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { createSocketStream, type SocketInput, type SocketListener } from './byte-stream.ts';
 import { NodeClock } from './node-clock.ts';
+import { fullPace, type Pace } from '../../lib/pace.ts';
 
 /** A connection to a Unix socket in a node. */
 export interface NodeSocket extends TextStream {
@@ -104,11 +105,15 @@ export class NodeSockets {
   #closeOrphans: (() => void)[] = [];
   #cancelRestart: (() => void) | null = null;
 
-  /** @param observer is given if the sockets serve an observer */
+  /**
+   * @param observer is given if the sockets serve an observer
+   * @param pace schedules the routine polls that use these sockets
+   */
   constructor(
     private readonly engine: Pick<NodeAccess, 'attach'>,
     private readonly nodeId: string,
     private readonly observer?: ChannelListener,
+    readonly pace: Pace = fullPace,
   ) {
     const sendPing = () => (this.#relay === null ? this.#requestRelay() : this.#send(frameType.ping));
     const getTimeoutFactor = () => this.timeoutFactor;

@@ -35,12 +35,14 @@ export class HealthyLogWatch {
   #isDisturbed = false;
   #isPending = false;
   #patienceTimer: NodeJS.Timeout | undefined;
-  readonly #poller = new Poller((signal) => this.#poll(signal));
+  readonly #poller: Poller;
 
   constructor(
     private readonly context: EvidenceContext,
     private readonly logs: LabLogs,
-  ) {}
+  ) {
+    this.#poller = new Poller((signal) => this.#poll(signal), undefined, context.pace);
+  }
 
   /** True during the first check. */
   get isPending(): boolean {

@@ -285,6 +285,7 @@ class StatusWatch implements ProductWatch {
     const hasTimedOut = (response: StatusResponse) => 'failure' in response && response.failure.hasTimedOut === true;
     const source: StatusSource = new StatusSource({
       now: lab.now,
+      pace: lab.pace,
       query: async () => serverFinder.review(await repeatUntilObserved(clock, query, hasTimedOut)),
       onClose: () => shell.close(),
       // The node's position in the lab as a fraction, so that the polls of the nodes are spread over time.

@@ -3,6 +3,7 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import { PolledSource } from '../../observers/polled-source.ts';
 import type { StatusResponse, StatusFailure } from './query-status.ts';
 import type { StatusLine } from './status-line.ts';
+import type { Pace } from '../../../lib/pace.ts';
 
 /**
  * The polling intervals: `quick` right after a change, `usual` for a while afterwards, and `calm` when nothing is
@@ -20,6 +21,7 @@ const calmAfterMs = 15_000;
 /** The clock, the query and the callbacks of a `StatusSource`. */
 export interface StatusSourceOptions {
   readonly now: () => Millis;
+  readonly pace: Pace;
   /** Runs the status script once. @throws LabError if the node cannot be reached */
   readonly query: () => Promise<StatusResponse>;
   readonly onClose: () => void;
@@ -63,7 +65,7 @@ export class StatusSource extends PolledSource {
   #lastDurationMs = 0;
 
   constructor(private readonly options: StatusSourceOptions) {
-    super(options.now);
+    super(options.now, options.pace);
     this.#changedAt = options.now();
     void this.poll();
   }

@@ -41,7 +41,7 @@ export class TrafficSource extends PolledSource {
     private readonly lab: Pick<ObservedLab, 'engine' | 'links'>,
     private readonly nodeId: string,
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

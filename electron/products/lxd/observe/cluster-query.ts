@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../../shared/model/observed.ts';
 import { Poller } from '../../../lib/poller.ts';
+import type { Pace } from '../../../lib/pace.ts';
 
 /**
  * A cluster counts as idle, and is polled less often, after this time without a call of `pollNow`, a changed result or
@@ -25,6 +26,7 @@ export interface ClusterQueryOptions<N, T> {
   readonly sourceLabel: string;
   readonly timing: PollTiming;
   readonly now: () => Millis;
+  readonly pace?: Pace;
   /** Returns the nodes that can be queried, the best one first. */
   readonly listCandidates: () => readonly N[];
   /** Whether nothing arrives from a node. A query to it then neither ends nor times out. */
@@ -50,9 +52,11 @@ export class ClusterQuery<N, T> {
   #error: string | null = null;
   #lastActivityAt: Millis = 0;
   #pending: { readonly node: N; readonly abandon: () => void } | null = null;
-  readonly #poller = new Poller(() => this.#poll());
+  readonly #poller: Poller;
 
-  constructor(private readonly options: ClusterQueryOptions<N, T>) {}
+  constructor(private readonly options: ClusterQueryOptions<N, T>) {
+    this.#poller = new Poller(() => this.#poll(), undefined, options.pace);
+  }
 
   /** The last response, or null before the first. */
   get value(): T | null {

@@ -10,6 +10,7 @@ import { globalQuery } from './global-query.ts';
 import { readWarningTypes, selectListedWarnings, type ListedWarning, type WarningType } from './listed-warnings.ts';
 import type { LxdSources } from './sources.ts';
 import { parseSqlResults } from './sql-results.ts';
+import type { Pace } from '../../../lib/pace.ts';
 
 /** All events within this time are coalesced into a single poll. */
 const eventDebounceMs = 50;
@@ -17,6 +18,7 @@ const eventDebounceMs = 50;
 export interface ClusterSourceOptions {
   readonly sources: LxdSources;
   readonly now: () => Millis;
+  readonly pace: Pace;
   /** Returns the daemons whose API responds, the best one first. */
   readonly listResponsiveDaemons: () => readonly DaemonSource[];
   /**
@@ -57,12 +59,13 @@ export class ClusterSource {
   #cancelScheduledPoll: (() => void) | null = null;
   #shouldPollMembers = false;
 
-  constructor({ sources, now, listResponsiveDaemons, listSteadyDaemons, onChange }: ClusterSourceOptions) {
+  constructor({ sources, now, pace, listResponsiveDaemons, listSteadyDaemons, onChange }: ClusterSourceOptions) {
     const sendRequest = (daemon: DaemonSource, request: DaemonRequest) =>
       requestDaemon(daemon.sockets, sources.socketPath, request);
     const isSilent = ({ sockets }: DaemonSource) => sockets.isCutOff;
     this.memberListQuery = new ClusterQuery({
       now,
+      pace,
       onChange,
       isSilent,
       listCandidates: () => preferDaemonsWithLeader(listResponsiveDaemons()),
@@ -75,6 +78,7 @@ export class ClusterSource {
     // deadlock its daemon on `Gateway.lock` (lxd/cluster/gateway.go of LXD 5.0).
     this.globalDatabaseQuery = new ClusterQuery({
       now,
+      pace,
       onChange,
       isSilent,
       listCandidates: listSteadyDaemons,

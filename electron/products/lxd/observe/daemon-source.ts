@@ -106,7 +106,7 @@ export class DaemonSource extends PolledSource {
 
   constructor(private readonly options: DaemonSourceOptions) {
     const { sockets, sources, now, onEvent } = options;
-    super(now);
+    super(now, sockets.pace);
     const pollNow = () => void this.poll();
     this.#dqliteSource = new DqliteSource({
       sockets,

@@ -233,7 +233,7 @@ export class DqliteSource {
         });
         this.#heldBackServers = null;
         this.#stopTimer();
-        this.#stopTimer = nodeTimers.after(getMsUntilAlignedTick(timingMs.leaderPollInterval), () =>
+        this.#stopTimer = this.options.sockets.pace.after(getMsUntilAlignedTick(timingMs.leaderPollInterval), () =>
           this.#sendRequests(),
         );
       }

@@ -85,7 +85,7 @@ export class MemberFiles extends PolledSource {
   >();
 
   constructor(private readonly options: MemberFilesOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

@@ -88,11 +88,12 @@ class LxdWatch implements ProductWatch {
     private readonly lab: ObservedLab,
     private readonly productLayout: LxdSources,
   ) {
-    const { engine, now, reportChange: onChange } = lab;
+    const { engine, now, pace, reportChange: onChange } = lab;
     this.#cluster = lab.addPart(
       new ClusterSource({
         sources: productLayout,
         now,
+        pace,
         listResponsiveDaemons: () => this.#listResponsiveMembers().filter(({ isServing }) => isServing),
         listSteadyDaemons: () =>
           this.#listResponsiveMembers().filter(({ canQueryGlobalDatabase }) => canQueryGlobalDatabase),
@@ -102,13 +103,14 @@ class LxdWatch implements ProductWatch {
     this.#unreachablePeers = lab.addPart(new UnreachablePeers(onChange, () => lab.links.worstDelayMs));
     this.#stuckMembers = new StuckMembers({
       now,
+      pace,
       query: ({ sockets }, timeoutMs) =>
         requestDaemon(sockets, productLayout.socketPath, { path: '/1.0/projects', timeoutMs }),
       onChange,
     });
     this.#debouncers = {
-      votes: lab.addPart(new ProblemDebouncer(onChange)),
-      leftovers: lab.addPart(new ProblemDebouncer(onChange)),
+      votes: lab.addPart(new ProblemDebouncer(onChange, pace)),
+      leftovers: lab.addPart(new ProblemDebouncer(onChange, pace)),
     };
     this.#daemons = lab.openSources(
       (options, { id, name, startedAt }) =>

@@ -1,10 +1,12 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { ClusterQuery } from './cluster-query.ts';
+import type { Pace } from '../../../lib/pace.ts';
 
 const timing = { intervalMs: 3000, idleIntervalMs: 3000, timeoutMs: 4000, retryDelayMs: 1000 };
 
 export interface StuckMembersOptions<Member> {
   readonly now: () => Millis;
+  readonly pace?: Pace;
   /** Sends a request that needs the global database. @throws LabError if the member does not respond */
   readonly query: (member: Member, timeout: number) => Promise<unknown>;
   readonly onChange: () => void;

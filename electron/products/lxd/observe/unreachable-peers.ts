@@ -188,7 +188,7 @@ export class UnreachablePeers {
     this.#cancelPoll();
     // After a first retransmission, poll sooner, because the second one makes the peer unreachable.
     const hasRetransmission = connections?.some((one) => one.isEstablished && one.retransmissions === 1) === true;
-    this.#cancelPoll = nodeTimers.after(
+    this.#cancelPoll = (hasRetransmission ? nodeTimers : sockets.pace).after(
       hasRetransmission ? timingMs.intervalAfterRetransmission : getMsUntilAlignedTick(timingMs.interval),
       () => void this.#poll(sockets),
     );

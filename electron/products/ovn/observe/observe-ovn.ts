@@ -74,7 +74,7 @@ class OvnWatch implements ProductWatch {
     private readonly sources: OvnSources,
   ) {
     const { nodes } = lab;
-    this.#debouncer = lab.addPart(new ProblemDebouncer(lab.reportChange));
+    this.#debouncer = lab.addPart(new ProblemDebouncer(lab.reportChange, lab.pace));
     this.#faultDelays = lab.addPart(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
       findNodeByAddress: (address) => nodes.findNameByAddress(resolveNodeName(nodes, address)),

@@ -54,7 +54,7 @@ export function watchPostgres(
     return new PostgresServerSource({ ...options, exec }, clients.name);
   });
   const applyClientProbes = watchPostgresClients(lab, clients);
-  const stallDebouncer = new ProblemDebouncer(lab.reportChange);
+  const stallDebouncer = new ProblemDebouncer(lab.reportChange, lab.pace);
   lab.addPart({
     // Holds back views while a stall is suspected, but only at the start: a busy standby is always behind, so it would
     // hold them back for ever.

@@ -77,7 +77,7 @@ export class PostgresServerSource extends PolledSource {
     private readonly options: ServerSourceOptions,
     private readonly testClientRole: string,
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     this.#locator = new ServerLocator(options);
     void this.poll();
   }

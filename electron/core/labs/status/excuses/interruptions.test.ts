@@ -57,7 +57,7 @@ beforeEach(async () => {
   };
   labs = new Labs({ engine: lab.engine, recipes: lab.recipes, now: () => Date.now(), watchHistory });
   silence(0);
-  labs.watch('a', (next) => (view = next), vi.fn(), false);
+  labs.watch('a', (next) => (view = next), vi.fn(), { needsUsage: false });
   labs.watchEvents('a', (batch) => events.push(...batch));
   new IncidentRecorder(
     labs,

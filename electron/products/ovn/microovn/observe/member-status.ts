@@ -1,6 +1,6 @@
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { queryMicroovnDaemon } from './control-socket.ts';
+import type { Pace } from '../../../../lib/pace.ts';
 
 /** The timeout is long because the daemon queries every member before it responds. */
 const requestTimeoutMs = 15_000;
@@ -42,6 +42,7 @@ export class MemberStatusPoller {
     private readonly controlSocketPath: string,
     private readonly chooseNode: (failedNode: string | null) => RespondingNode | null,
     private readonly onChange: () => void,
+    private readonly pace: Pace,
   ) {}
 
   /** Returns the status of a member, or null if it is unknown or the last request got no response. */
@@ -92,7 +93,7 @@ export class MemberStatusPoller {
     this.#statuses = statuses;
     if (haveStatusesChanged) this.onChange();
     if (this.#currentFingerprint === this.#polledFingerprint)
-      this.#stopTimer = nodeTimers.after(pollIntervalMs, () => void this.#poll());
+      this.#stopTimer = this.pace.after(pollIntervalMs, () => void this.#poll());
     else void this.#poll();
   }
 }

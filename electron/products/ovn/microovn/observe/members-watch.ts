@@ -38,6 +38,7 @@ export class MembersWatch implements ProductMembership, ObserverPart {
       socketPath,
       (failedNode) => this.#chooseNodeToQuery(failedNode),
       lab.reportChange,
+      lab.pace,
     );
     this.#unjoinedSources = lab.openSources(
       (options) =>

@@ -51,7 +51,7 @@ class DaemonStateSource extends PolledSource {
   #seemsToRun = false;
 
   constructor(private readonly options: SourceOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

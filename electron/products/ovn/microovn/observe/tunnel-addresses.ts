@@ -86,7 +86,7 @@ class TunnelAddressSource extends PolledSource {
     private readonly nodeId: string,
     private readonly options: SourceOptions,
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

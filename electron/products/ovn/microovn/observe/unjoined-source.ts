@@ -17,7 +17,7 @@ interface UnjoinedOptions extends SourceOptions {
  */
 export class UnjoinedSource extends PolledSource {
   constructor(private readonly options: UnjoinedOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     // Defer the first poll, because the node's other sources are still being opened.
     queueMicrotask(() => void this.poll());
   }

@@ -48,7 +48,7 @@ export class ChassisSource extends PolledSource {
   #pollCount = 0;
 
   constructor(private readonly options: ChassisOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     const { sockets, daemons } = options;
     this.bridge = new BridgeConnection(sockets, `${daemons.vswitchd.runFolder}/br-int.mgmt`);
     const connectTo = (daemon: ChassisDaemon) => new DaemonConnection(sockets, daemons[daemon], () => void this.poll());

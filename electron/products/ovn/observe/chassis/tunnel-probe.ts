@@ -2,6 +2,7 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { ProbeBridge } from './bridge-connection.ts';
 import type { ReceivedCounts } from './openflow.ts';
+import { fullPace, type Pace } from '../../../../lib/pace.ts';
 
 /** One end of a tunnel: the OpenFlow port of a node's bridge. */
 export interface ProbedEnd {
@@ -97,6 +98,7 @@ export class TunnelProbe {
   constructor(
     private readonly now: () => Millis,
     private readonly onChange: () => void,
+    private readonly pace: Pace = fullPace,
   ) {}
 
   /** Sets the tunnels to test. The results of all others are forgotten. */
@@ -150,7 +152,8 @@ export class TunnelProbe {
     const idle = [...this.#states.values()].filter(isIdle);
     if (idle.length === 0) return;
     const nextDueAt = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#nextBatchAt));
-    this.#stopTimer = nodeTimers.after(Math.max(0, nextDueAt - this.now()), () => void this.#runDueTests());
+    const timers = idle.some((state) => isUntested(state) || hasUnconfirmedLoss(state)) ? nodeTimers : this.pace;
+    this.#stopTimer = timers.after(Math.max(0, nextDueAt - this.now()), () => void this.#runDueTests());
   }
 
   /** Runs one round: the next batch of first tests, together with the repeated tests that are due. */

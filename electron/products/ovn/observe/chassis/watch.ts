@@ -62,7 +62,7 @@ export class ChassisWatch implements ObserverPart {
       const hasDatabase = () => this.switches.get(node.name)?.answers === true;
       return new ChassisSource({ ...buildSourceOptions(node), daemons, isDatabaseResponding: hasDatabase });
     });
-    this.#probe = new TunnelProbe(now, onChange);
+    this.#probe = new TunnelProbe(now, onChange, lab.pace);
     this.#warningDebouncer = new FaultDelays(lab);
   }
 

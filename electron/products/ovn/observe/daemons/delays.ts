@@ -90,9 +90,9 @@ export class FaultDelays {
   #lastRoundAt = 0;
   #isWarningImminent = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'getSettledMs' | 'reportChange'>) {
+  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'pace' | 'getSettledMs' | 'reportChange'>) {
     this.#observerStartedAt = lab.now();
-    this.#debouncer = new ProblemDebouncer(lab.reportChange);
+    this.#debouncer = new ProblemDebouncer(lab.reportChange, lab.pace);
   }
 
   /** Whether a preexisting problem is not due yet, and so will get its warning within seconds. */

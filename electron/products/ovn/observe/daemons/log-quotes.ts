@@ -32,7 +32,7 @@ export class LogQuotes implements ObserverPart {
   #tails = new Map<string, LogTail>();
   #isClosed = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'getSockets' | 'reportChange'>) {}
+  constructor(private readonly lab: Pick<ObservedLab, 'pace' | 'nodes' | 'getSockets' | 'reportChange'>) {}
 
   get waiting(): boolean {
     return [...this.#tails.values()].some(({ lines }) => lines === null);
@@ -64,13 +64,14 @@ export class LogQuotes implements ObserverPart {
   }
 
   #startPolling(nodeId: string, node: string, path: string): LogTail {
-    const poller = new Poller(async (signal) => {
+    const poll = async (signal: AbortSignal) => {
       const lines = (await readLastLogLines(this.lab.getSockets(nodeId), node, ovsLogFile(path))) ?? [];
       const hasChanged = tail.lines === null || tail.lines.at(-1)?.text !== lines.at(-1)?.text;
       tail.lines = lines;
       if (hasChanged && !signal.aborted) this.lab.reportChange();
       return pollIntervalMs;
-    });
+    };
+    const poller = new Poller(poll, undefined, this.lab.pace);
     const tail: LogTail = { lines: null, poller };
     poller.request();
     return tail;

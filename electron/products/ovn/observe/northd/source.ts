@@ -34,7 +34,7 @@ export class NorthdSource extends PolledSource {
     private readonly options: SourceOptions,
     daemon: OvnDaemon,
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     this.#daemonConnection = new DaemonConnection(options.sockets, daemon, () => void this.poll());
     void this.poll();
   }

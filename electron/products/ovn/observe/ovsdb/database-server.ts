@@ -190,7 +190,7 @@ export class DatabaseServer {
     if (this.#isClosed || this.#pollInFlight !== null) return;
     this.#stopTimer();
     const delayMs = Math.max(10, this.#polledAt + Math.min(maxIntervalMs, this.#pollIntervalMs) - this.options.now());
-    this.#stopTimer = nodeTimers.after(delayMs, () => void this.poll());
+    this.#stopTimer = this.options.sockets.pace.after(delayMs, () => this.poll());
   }
 
   close(): void {

@@ -16,7 +16,7 @@ export class DiskSource extends PolledSource {
     private readonly options: SourceOptions,
     private readonly files: readonly string[],
   ) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

@@ -161,7 +161,7 @@ export class OvsdbConnection {
     const { inactivityProbe, now, sockets } = this.options;
     if (inactivityProbe === null || this.#isClosed) return;
     const idleLeftMs = (this.#lastDataAt ?? now()) + inactivityProbe.idleMs - now();
-    if (idleLeftMs > 0) return this.#setTimer(idleLeftMs, () => this.#scheduleProbe());
+    if (idleLeftMs > 0) return this.#setTimer(idleLeftMs, () => this.#scheduleProbe(), sockets.pace);
     this.#isEchoPending = true;
     // Any data counts as a response, so the result of this call does not matter, and its own timeout is long.
     this.#session?.call('echo', [], 600_000).catch(() => undefined);

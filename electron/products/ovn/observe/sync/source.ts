@@ -120,7 +120,8 @@ export class SyncSource {
   /** The last known status. Null if there is none, or if the server responds but the status is stale. */
   get status(): SyncStatus | null {
     const isHeard = this.answers && this.options.sockets.clock?.silentSince == null;
-    const isStale = isHeard && this.options.now() - (this.#statusReadAt ?? 0) > maxStatusAgeMs;
+    const isStale =
+      isHeard && this.options.now() - (this.#statusReadAt ?? 0) > maxStatusAgeMs + this.options.sockets.pace.maxDelayMs;
     return isStale ? null : this.#status;
   }
 

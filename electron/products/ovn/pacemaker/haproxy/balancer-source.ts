@@ -29,7 +29,7 @@ export class BalancerSource extends PolledSource {
   #isHaproxyStopped = false;
 
   constructor(private readonly options: SourceOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 

@@ -88,7 +88,7 @@ export class PacemakerNodeSource extends PolledSource {
   #isWatchUnsupported = false;
 
   constructor(private readonly options: NodeSourceOptions) {
-    super(options.now);
+    super(options.now, options.sockets.pace);
     void this.poll();
   }
 
@@ -137,6 +137,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Notes that something may have changed, and polls as soon as that does not put too much load on the node. */
   notifyChange(): void {
     this.#mayHaveChanged = true;
+    this.options.sockets.pace.hurry();
     this.scheduleNextPoll();
   }
 
@@ -191,7 +192,9 @@ export class PacemakerNodeSource extends PolledSource {
     if (!this.answers || !this.#isWatching || this.#lateSince !== null)
       return this.#polledAt + timingMs.intervalWithoutWatch;
     const lastSignOfLifeAt = Math.max(this.#polledAt, this.#lastWatchLineAt);
-    return Math.min(this.#polledAt + timingMs.intervalWithWatch, lastSignOfLifeAt + timingMs.maxSilence);
+    // Each sign of life replaces the schedule, so the pace would never get to hold this poll.
+    const intervalMs = timingMs.intervalWithWatch + this.options.sockets.pace.maxDelayMs;
+    return Math.min(this.#polledAt + intervalMs, lastSignOfLifeAt + timingMs.maxSilence);
   }
 
   /** Returns the earliest time of the next poll after a change. */
