@@ -6,6 +6,7 @@ import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { getLabGlyphs } from './drawing.ts';
 import { buildLabRowContent, type LabRowContent } from './lab-row.ts';
+import { isPageHidden } from '../lib/page-visibility.svelte.ts';
 
 /** The props of `lab-row.svelte` that its status depends on. */
 interface RowProps {
@@ -17,15 +18,15 @@ interface RowProps {
 }
 
 /**
- * Computes what the home page shows about one lab. It subscribes to the lab's view while that is allowed and a node is
- * running. It must be created while a component initialises, because it uses `$effect`.
+ * Computes what the home page shows about one lab. It subscribes to the lab's view while that is allowed, a node is
+ * running, and the page is in sight. It must be created while a component initialises, because it uses `$effect`.
  */
 export class LabRowStatus {
   #view = $state.raw<LabView | null>(null);
   // These are derived values so that a new summary of the same lab does not restart the subscription.
   readonly #name = $derived.by(() => this.props.lab.name);
   readonly #isWatched = $derived.by(
-    () => this.props.mayWatch && this.props.lab.nodes.some(({ state }) => state === 'running'),
+    () => this.props.mayWatch && !isPageHidden() && this.props.lab.nodes.some(({ state }) => state === 'running'),
   );
 
   constructor(
@@ -37,7 +38,8 @@ export class LabRowStatus {
         this.#view = null;
         return;
       }
-      return shell.client.subscribe('lab', { lab: this.#name, boundPortsOnly: true }, (view) => (this.#view = view));
+      const input = { lab: this.#name, boundPortsOnly: true, usage: false, reducedPace: true };
+      return shell.client.subscribe('lab', input, (view) => (this.#view = view));
     });
   }
 
