@@ -45,7 +45,7 @@ export interface PathOptions {
    */
   readonly connectFrom: (clientNode: string) => Promise<void>;
   readonly now: () => Millis;
-  readonly pace: Pace;
+  readonly pace?: Pace;
   readonly onChange: () => void;
   /** Called when the path begins to fail, before the failure is confirmed and reported. */
   readonly onFirstFailure?: () => void;
@@ -99,7 +99,8 @@ export class ClientPath {
     const stateBefore = this.#serialiseState();
     const wasFailing = this.#isFailing();
     this.#recordResult(latestResult, startedAt);
-    const timers = this.#isFailing() && this.isPending ? nodeTimers : this.options.pace;
+    // The confirmation of a failure does not wait for the pace.
+    const timers = this.#isFailing() && this.isPending ? nodeTimers : (this.options.pace ?? nodeTimers);
     this.#stopTimer = timers.after(this.#getNextDelayMs(), () => void this.#check());
     if (!wasFailing && this.#isFailing()) onFirstFailure?.();
     if (this.#serialiseState() !== stateBefore) onChange();
