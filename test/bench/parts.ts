@@ -10,6 +10,7 @@ import { benchCopy } from './bench-copy.ts';
 import { benchData, dataParts } from './bench-data.ts';
 import { benchFolders, folderParts } from './bench-folders.ts';
 import { benchForward } from './bench-forward.ts';
+import { benchHome } from './bench-home.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLinks } from './bench-links.ts';
 import { benchList } from './bench-list.ts';
@@ -80,4 +81,5 @@ export const allParts: readonly Parts[] = [
   { names: ['sizes', 'observing'], run: benchSizes },
   { names: ['log-memory'], run: benchLogMemory },
   { names: ['watching'], run: benchWatching },
+  { names: ['home'], run: benchHome },
 ];
