@@ -42,6 +42,14 @@ describe('the list of recipes', () => {
     await vi.waitFor(() => expect(origins()).not.toHaveProperty('mine'), 5000);
   });
 
+  it('does not wait for an engine that is silent', async () => {
+    const own = new UserRecipeFixture();
+    await own.client.call('engine.look', {});
+    vi.spyOn(own.engine.images, 'exists').mockReturnValue(new Promise(() => undefined));
+    const cards = await new Promise<readonly RecipeCard[]>((resolve) => own.client.subscribe('recipes', {}, resolve));
+    expect(cards).toContainEqual(expect.objectContaining({ kind: 'postgres', image: 'unknown' }));
+  });
+
   it('deploys an added recipe from its copy', async () => {
     const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles())];
     await own.approve(folder, { add: true });

@@ -26,8 +26,9 @@ export class RecipeCards {
     },
   ) {}
 
-  list(): Promise<readonly RecipeCard[]> {
-    return Promise.all(this.deps.recipes.values().map((recipe) => this.#buildCardWithVersion(recipe)));
+  /** @param asksEngine if false, the list never waits for an engine, and the state of each image is `unknown` */
+  list(asksEngine = true): Promise<readonly RecipeCard[]> {
+    return Promise.all(this.deps.recipes.values().map((recipe) => this.#buildCardWithVersion(recipe, asksEngine)));
   }
 
   /**
@@ -51,9 +52,12 @@ export class RecipeCards {
     };
   }
 
-  /** Passes the result of {@link list} to `onValue` now and after each change. @returns a function that unsubscribes */
+  /**
+   * Passes the cards to `onValue` now and after each change, without the states of their images.
+   * @returns a function that unsubscribes
+   */
   watchList(onValue: (cards: readonly RecipeCard[]) => void, onFailure: (error: WireError) => void): () => void {
-    const cards = new LatestValue(() => this.list(), onValue, onFailure);
+    const cards = new LatestValue(() => this.list(/* asksEngine */ false), onValue, onFailure);
     const unsubscribers = [this.deps.recipes.onChange(cards.refresh), this.deps.needConsents.onChange(cards.refresh)];
     return () => {
       for (const unsubscribe of unsubscribers) unsubscribe();
@@ -93,9 +97,10 @@ export class RecipeCards {
     };
   }
 
-  async #buildCardWithVersion(recipe: Recipe): Promise<RecipeCard> {
+  async #buildCardWithVersion(recipe: Recipe, asksEngine = true): Promise<RecipeCard> {
     const version = this.deps.recipes.describeVersion(recipe);
-    const card = await buildRecipeCard(recipe, this.deps.images.state(recipe.image));
+    const imageState = asksEngine ? this.deps.images.state(recipe.image) : Promise.resolve('unknown' as const);
+    const card = await buildRecipeCard(recipe, imageState);
     if (version !== undefined) return { ...card, version };
     const need = recipe.needToAllow;
     if (need === undefined) return card;

@@ -17,6 +17,7 @@
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
   import Field from '../parts/field.svelte';
+  import Mark from '../parts/mark.svelte';
   import Notice from '../parts/notice.svelte';
   import ParameterField from '../parts/parameter-field.svelte';
   import RichText from '../parts/rich-text.svelte';
@@ -56,6 +57,9 @@
   let deployError = $state.raw<WireError | null>(null);
   let formElement = $state<HTMLElement | null>(null);
   let isDeploying = $state(false);
+  let isCheckSlow = $state(false);
+  /** A check usually ends sooner, and a note after each key would flicker. */
+  const slowCheckMs = 400;
   let nameField = $state<HTMLInputElement | null>(null);
 
   /** The actions of a lab file that run after the deploy. The form shows them, but they cannot be edited. */
@@ -157,21 +161,32 @@
     const checkedInput = input;
     let isCurrent = true;
     deployError = null;
+    const timer = setTimeout(() => (isCheckSlow = true), slowCheckMs);
+    const endCheck = () => {
+      clearTimeout(timer);
+      if (isCurrent) isCheckSlow = false;
+    };
     // The questions about privileges and about a layer come with the deploy, and must not make the form invalid.
-    shell.client.call('lab.check', { ...checkedInput, beforeConsent: true }).then(
-      (request) => {
-        if (!isCurrent) return;
-        validRequest = request;
-        if (checkedInput.memoryMiB === undefined) defaultMemoryMiB = request.memoryMiB;
-        validationError = null;
-      },
-      (thrown: unknown) => {
-        if (!isCurrent) return;
-        validRequest = null;
-        validationError = toWireError(thrown);
-      },
-    );
-    return () => (isCurrent = false);
+    shell.client
+      .call('lab.check', { ...checkedInput, beforeConsent: true })
+      .finally(endCheck)
+      .then(
+        (request) => {
+          if (!isCurrent) return;
+          validRequest = request;
+          if (checkedInput.memoryMiB === undefined) defaultMemoryMiB = request.memoryMiB;
+          validationError = null;
+        },
+        (thrown: unknown) => {
+          if (!isCurrent) return;
+          validRequest = null;
+          validationError = toWireError(thrown);
+        },
+      );
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
   });
 
   /** Changes the zones, and empties the number of nodes, which then follows from them. */
@@ -331,6 +346,9 @@
         <Button kind="danger" onclick={focusFirstError}>{words.options.showErrors(errors.byField.size)}</Button>
       </span>
     {/if}
+    {#if isCheckSlow}<span class="checking dim grow" role="status">
+        <Mark kind="run" />{words.options.checking}
+      </span>{/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
     <Button
       disabled={isDeploying || !isValid}
@@ -364,6 +382,11 @@
   }
   .refusal {
     width: 100%;
+  }
+  .checking {
+    display: flex;
+    align-items: center;
+    gap: 8px;
   }
   .name {
     width: 100%;

@@ -30,7 +30,10 @@ import { labNameInput, runIdInput, terminalIdInput, walkthroughNameField } from 
  */
 export const topicSchemas = {
   engine: v.strictObject({}),
-  /** The result of the call `recipe.list`. It changes when any process adds, removes or tests a recipe. */
+  /**
+   * The result of the call `recipe.list`, but without the states of the images, so that it needs no engine. It changes
+   * when any process adds, removes or tests a recipe.
+   */
   recipes: v.strictObject({}),
   /** The result of the call `lab.recipe`. */
   labRecipe: labNameInput,

@@ -9,6 +9,8 @@ import { courseCards, realRecipes } from './shell/real-cards.ts';
 import { ownCard } from './shell/recipe-folders.ts';
 import { chooseFile, labs } from './shell/screen.ts';
 import { lab, ready, type Scene } from './shell/stage.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
+import { deferred } from '../../electron/lib/deferred.ts';
 
 /** Home with the shipped recipes and walkthroughs. */
 const test = base.extend({
@@ -208,4 +210,33 @@ test("the failures of the engine's preflight check stay until a new check passes
   await links.getByRole('button').click();
   await expect(signals.or(links)).toHaveCount(0);
   await expect(status).toContainText('is ready');
+});
+
+test('Home watches its labs at the reduced pace, and not while it is hidden', async ({ page, show }) => {
+  const frames: string[] = [];
+  page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => frames.push(String(payload))));
+  const countWatches = () => frames.filter((frame) => frame.includes('"reducedPace":true')).length;
+  const setHidden = (value: boolean) =>
+    page.evaluate((isHidden) => {
+      Object.defineProperty(document, 'hidden', { value: isHidden, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));
+    }, value);
+  await show({ labs: [lab('a', up)] });
+  await expect.poll(countWatches).toBe(1);
+  frames.length = 0;
+  await setHidden(true);
+  await expect.poll(() => frames.join()).toContain('unsubscribe');
+  expect(countWatches()).toBe(0);
+  await setHidden(false);
+  await expect.poll(countWatches).toBe(1);
+});
+
+test('the options say that they are being checked while the engine is slow', async ({ page, show }) => {
+  const check = deferred<LabRequest>();
+  await show({ calls: { 'lab.check': () => check.promise } });
+  await page.getByRole('button', { name: 'Options… MicroOVN' }).click();
+  const note = page.getByRole('dialog').getByText('Checking…');
+  await expect(note).toBeVisible();
+  check.resolve({ name: 'a', recipe: 'microovn', nodes: 3, memoryMiB: 256, settings: {} });
+  await expect(note).toBeHidden();
 });

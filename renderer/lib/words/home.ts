@@ -203,6 +203,7 @@ export const homeWords = {
     privileges: 'Container privileges',
     privilegesIfTurnedOn: 'If turned on, the containers also get:',
     privilegesGranted: 'The containers also get:',
+    checking: 'Checking…',
     deployNamedLab: (name: string) => `Deploy ${name}`,
   },
 
