@@ -92,6 +92,11 @@ export interface EngineNetworks {
    */
   list(): Promise<readonly FoundNetwork[]>;
   /**
+   * Lists the *leftovers* of earlier labs with this name: unused networks that `remove` could only hide from all other
+   * listings. They keep their names and subnets until the engine restarts. Missing if the engine has no such fault.
+   */
+  listLeftovers?(lab: string): Promise<readonly FoundNetwork[] | undefined>;
+  /**
    * Captures the Ethernet frames from and to a node, before link faults are applied, until the stream is destroyed. The
    * stream multiplexes two channels, as Docker does for a command: stdout carries pcap data, and stderr the running
    * total `N packets dropped by switch`. Only the engine for virtual machines implements it.

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Engines } from './engine.ts';
-import type { FoundResources } from './found-resources.ts';
+import type { FoundNetwork, FoundResources } from './found-resources.ts';
 import { labelKeys } from './labels.ts';
+import type { NetworkSpec } from './specs.ts';
 
 // A name can be used again, so whatever remembers a lab also remembers its *lab id*. The id is a label of the lab's
 // networks, which come first, go last, and stay when nodes are added, replaced or restored. Snapshots save it.
@@ -35,6 +36,10 @@ export function readLabId({ networks }: Pick<FoundResources, 'networks'>): strin
 export async function fetchLabId(engine: Pick<Engines, 'networks'>, lab: string): Promise<string | null> {
   return readLabId({ networks: (await engine.networks.list()).filter((network) => network.lab === lab) });
 }
+
+/** Whether a network is the one that a specification describes, and not that of another lab with the same name. */
+export const isSameNetwork = (found: FoundNetwork, { name, subnet, labels }: NetworkSpec): boolean =>
+  found.name === name && found.subnet === subnet && readLabId({ networks: [found] }) === labels[labelKeys.labId];
 
 /** Returns the field `labId` of a lab's view or summary. */
 export function toLabIdField(resources: Pick<FoundResources, 'networks'>): { readonly labId?: string } {

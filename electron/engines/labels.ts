@@ -9,6 +9,8 @@ export const labelKeys = {
   lab: 'io.quorate.lab',
   /** On a network: what tells the lab from others that had or will have its name; see `lab-id.ts`. */
   labId: 'io.quorate.lab-id',
+  /** On the marker of a network that Docker refuses to remove: that network's id; see `docker/networks.ts`. */
+  leftover: 'io.quorate.leftover',
   recipe: 'io.quorate.recipe',
   node: 'io.quorate.node',
   /**

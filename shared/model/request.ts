@@ -107,6 +107,8 @@ export interface LabRequest {
   readonly secrets?: SecretValues;
   /** Only in a label: the fields that look like secrets, but are a choice or a default, e.g. `settings.auth`. */
   readonly plainFields?: readonly string[];
+  /** Only in a label: what the names of the networks begin with, if leftovers of an earlier lab had the usual names. */
+  readonly networkPrefix?: string;
 }
 
 /** The keys with which a lab gets the user's own packages, build, parameters and data. */

@@ -43,12 +43,6 @@ export async function runDestroyCommand(
   const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   printResult(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => formatReceipt(lab, receipt)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
-  const remainingObjects = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
-  if (remainingObjects.length > 0)
-    throw new LabError(
-      'engine/refused',
-      `${remainingObjects.length} ${remainingObjects.length === 1 ? 'object' : 'objects'} could not be removed.`,
-    );
 }
 
 /**

@@ -14,6 +14,22 @@ import { findDeployedZone } from '../../../shared/model/zone-layout.ts';
 /** The network that every lab has. It is the only one that `open-network` gives a route to the outside. */
 export const managementNetwork = { role: 'mgmt', title: 'Management' } as const;
 
+const getNetworkName = ({ name, networkPrefix = name }: LabRequest, role: string): string => `${networkPrefix}-${role}`;
+
+/** Returns the request with a `networkPrefix`, such as `a--2`, if a network of the lab would get a name that is taken. */
+export function avoidNetworkNames(
+  request: LabRequest,
+  roles: readonly string[],
+  takenNames: readonly string[],
+): LabRequest {
+  let candidate = request;
+  const isTaken = (role: string) => takenNames.includes(getNetworkName(candidate, role));
+  // With a single hyphen, the prefix would be a likely name for another lab.
+  for (let number = 2; roles.some(isTaken); number++)
+    candidate = { ...request, networkPrefix: `${request.name}--${number}` };
+  return candidate;
+}
+
 const isOpenNetwork = (request: LabRequest, role: string): boolean =>
   role === managementNetwork.role && opensNetwork(request);
 
@@ -82,7 +98,7 @@ export function imageAndNetworkSteps(
       title: networks.length === 1 ? 'Create the network' : 'Create the networks',
       timeout: 60_000,
       networks: networks.map(({ role }) => ({
-        name: `${request.name}-${role}`,
+        name: getNetworkName(request, role),
         lab: request.name,
         role,
         subnet: `${subnets[role]}.0/24`,
@@ -139,7 +155,7 @@ export function nodesStep(
 export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: NodeKind): NodeSpec {
   const { node, addressByRole } = addresses;
   const networks = kind.networks.map(({ role }) => ({
-    name: `${request.name}-${role}`,
+    name: getNetworkName(request, role),
     address: addressByRole[role] ?? '',
   }));
   return {

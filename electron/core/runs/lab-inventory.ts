@@ -1,6 +1,6 @@
 import type { RemovalReceipt } from '../../../shared/model/run.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { FoundResources } from '../../engines/found-resources.ts';
+import type { FoundNetwork, FoundResources } from '../../engines/found-resources.ts';
 import type { ExecutionRecord } from '../steps/execution-record.ts';
 
 type EngineObject = RemovalReceipt['removed'][number];
@@ -35,12 +35,16 @@ export function compareInventories(
   before: LabInventory,
   after: LabInventory,
   record: ExecutionRecord | null,
+  leftoverNetworks: readonly FoundNetwork[] = [],
 ): Pick<RemovalReceipt, 'removed' | 'remained'> {
-  const remaining = new Map(listObjects(after).map((object) => [getObjectKey(object), object]));
-  return {
-    removed: listObjects(before).filter((object) => !remaining.has(getObjectKey(object))),
-    remained: [...remaining.values()].map((object) => ({ ...object, why: explainWhyRemaining(object, record) })),
-  };
+  const remained = [
+    ...listObjects(after).map((object) => ({ ...object, why: explainWhyRemaining(object, record) })),
+    ...leftoverNetworks
+      .filter(({ id }) => before.nodesAndNetworks.networks.some((network) => network.id === id))
+      .map(({ name, subnet }) => ({ kind: 'network', name, why: explainLeftover(subnet) }) as const),
+  ];
+  const remainingKeys = new Set(remained.map(getObjectKey));
+  return { removed: listObjects(before).filter((object) => !remainingKeys.has(getObjectKey(object))), remained };
 }
 
 function listObjects({ nodesAndNetworks, volumes, snapshots, sidecars }: LabInventory): readonly EngineObject[] {
@@ -52,6 +56,9 @@ function listObjects({ nodesAndNetworks, volumes, snapshots, sidecars }: LabInve
     ...snapshots.map((name) => ({ kind: 'snapshot' as const, name })),
   ];
 }
+
+const explainLeftover = (subnet: string): string =>
+  `it is empty, but Docker has miscounted its containers. It keeps ${subnet} until Docker restarts, and Quorate then removes it.`;
 
 const getObjectKey = ({ kind, name }: EngineObject) => `${kind} ${name}`;
 

@@ -291,14 +291,17 @@ export class LiveRun {
    */
   async #checkRemoval(before: LabInventory, startedAt: number, namesToRemove?: ReadonlySet<string>): Promise<void> {
     const { engine } = this.deps;
-    const found = await takeInventory(engine, this.lab);
+    const [found, leftoverNetworks] = await Promise.all([
+      takeInventory(engine, this.lab),
+      engine.networks.listLeftovers?.(this.lab),
+    ]);
     // Another process that watches the lab may have started a sidecar meanwhile.
     const lateSidecars = this.kind === 'destroy' ? found.sidecars.filter((one) => !before.sidecars.includes(one)) : [];
     await Promise.allSettled(lateSidecars.map((name) => engine.sidecars.remove(name)));
     const after = lateSidecars.length === 0 ? found : await takeInventory(engine, this.lab);
     // Snapshots that the plan keeps on purpose are not leftovers.
     const leftovers = this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after;
-    const comparison = compareInventories(before, leftovers, this.record);
+    const comparison = compareInventories(before, leftovers, this.record, leftoverNetworks);
     const remained = comparison.remained.filter(({ name }) => namesToRemove === undefined || namesToRemove.has(name));
     // The user may have opened more terminals during the removal.
     this.#closeAndCountTerminals();
@@ -310,7 +313,8 @@ export class LiveRun {
       closedTerminals: this.#closedTerminalCount,
       ms: Date.now() - startedAt,
     };
-    const [firstRemaining] = this.#receipt.remained;
+    // A leftover network is no part of the lab any more, and a retry could not remove it.
+    const firstRemaining = remained.find(({ name }) => leftoverNetworks?.some((one) => one.name === name) !== true);
     if (this.kind === 'destroy' && firstRemaining !== undefined) {
       this.#error = new LabError('engine/refused', `${firstRemaining.name} still exists: ${firstRemaining.why}`);
     }

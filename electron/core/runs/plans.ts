@@ -44,6 +44,7 @@ import { listMissingSecrets } from '../../../shared/model/secret-markers.ts';
 import { concealRequest, requireAllSecrets } from '../requests/request-secrets.ts';
 import { createLostSecretsError, readLabSecrets } from '../steps/lab-secrets.ts';
 import { fillActionSecrets, planWithMaskedSecrets } from './action-secrets.ts';
+import { avoidNetworkNames } from '../recipes/lab-objects.ts';
 
 /**
  * Creates the plan for each kind of run, from the lab's current objects in the engine and, where needed, a fresh view
@@ -76,11 +77,17 @@ export class RunPlanner {
     // them.
     const reusedVolumes = new Set<string>();
     const planWithFreeSubnets = async () => {
-      const [subnets, imageTags] = await Promise.all([
+      const [subnets, imageTags, leftovers = []] = await Promise.all([
         this.subnets.chooseAndReserve(lab, networkRoles, subnetsToAvoid),
         resolveImageTags(this.deps.images, recipe, request),
+        this.deps.engine.networks.listLeftovers?.(lab),
       ]);
-      const steps = recipe.planDeploy({ ...emptyLab, request, subnets, ...imageTags });
+      const plannedRequest = avoidNetworkNames(
+        request,
+        networkRoles,
+        leftovers.map(({ name }) => name),
+      );
+      const steps = recipe.planDeploy({ ...emptyLab, request: plannedRequest, subnets, ...imageTags });
       return withPreflightStep(
         this.deps,
         steps.map((step) => ({ ...step, labSecrets })),

@@ -29,6 +29,7 @@ import {
   connectContainer,
   createNetwork,
   disconnectContainer,
+  listLabelledNetworks,
   listNetworks,
   removeNetwork,
   listDockerSubnets,
@@ -172,6 +173,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       remove: (name) => removeNetwork(api, name),
       listSubnets: () => listDockerSubnets(api),
       list: () => listNetworks(api),
+      listLeftovers: async (lab) => (await listLabelledNetworks(api, lab)).leftovers,
     },
     nodes: {
       create: async (spec, signal) => {

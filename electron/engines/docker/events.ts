@@ -1,7 +1,7 @@
 import type { EngineEvent } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
-import { listNetworks } from './networks.ts';
+import { listLabelledNetworks, removeLeftovers } from './networks.ts';
 import { clientPurpose, labelKeys } from '../labels.ts';
 
 /** One line of `GET /events` (Engine API v1.41 SystemEvents). */
@@ -219,8 +219,11 @@ class LabLookupCache {
     return this.nodesById.get(id) ?? null;
   }
 
+  /** Each connection to the engine begins with this, also after the restart that makes leftovers removable. */
   async loadNetworks(): Promise<void> {
-    for (const network of await listNetworks(this.api)) this.labsByNetwork.set(network.name, network.lab);
+    const found = await listLabelledNetworks(this.api);
+    for (const network of Object.values(found).flat()) this.labsByNetwork.set(network.name, network.lab);
+    await removeLeftovers(this.api, found);
   }
 
   async findLabOfNetwork(name: string, isDestroyed: boolean): Promise<string | null> {

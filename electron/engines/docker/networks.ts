@@ -8,12 +8,17 @@ import { LabError } from '../../../shared/errors.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { buildBridgeOptions } from './network-options.ts';
 import { labelKeys } from '../labels.ts';
+import { tryRead } from '../../lib/try-read.ts';
+import { isSameNetwork } from '../lab-id.ts';
 
 /**
  * A network as the API returns it. Only Quorate's engine for virtual machines, which also serves this API, adds
  * `Links`.
  */
 type NetworkResponse = NetworkInspectInfo & { readonly Links?: readonly LinkState[] };
+
+/** The networks with a lab's label: those of labs, and the leftovers with their markers (see {@link markIfUnused}). */
+type LabelledNetworks = Readonly<Record<'networks' | 'leftovers' | 'markers', readonly FoundNetwork[]>>;
 
 /** How long to wait for a duplicate network to be removed by the process that created it. */
 const duplicateTimeoutMs = 3_000;
@@ -27,8 +32,29 @@ const routeTimeoutMs = 10_000;
 /** The delay between two attempts. */
 const retryDelayMs = 50;
 
-/** Creates a bridge network for a lab. @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
+/**
+ * Creates a bridge network for a lab. A restored lab gets its own leftover back, which has its name and addresses.
+ * @throws LabError 'engine/subnet-taken' | 'engine/conflict'
+ */
 export async function createNetwork(
+  api: DockerApi,
+  engineKind: 'docker' | 'podman',
+  spec: NetworkSpec,
+  signal: AbortSignal,
+): Promise<FoundNetwork> {
+  try {
+    return await createBridge(api, engineKind, spec, signal);
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
+    const { leftovers, markers } = await listLabelledNetworks(api, spec.lab);
+    const own = leftovers.find((leftover) => isSameNetwork(leftover, spec));
+    if (own === undefined) throw error;
+    for (const marker of markers) if (getMarkedId(marker) === own.id) await removeByNameOrId(api, marker.id);
+    return own;
+  }
+}
+
+async function createBridge(
   api: DockerApi,
   engineKind: 'docker' | 'podman',
   spec: NetworkSpec,
@@ -101,11 +127,15 @@ export async function retryWhileErrorMatches<T>(
   }
 }
 
-/** Removes a network. @throws LabError 'engine/conflict' while nodes are attached to it */
+/**
+ * Removes a network, or marks it as a leftover if Docker has miscounted its endpoints.
+ * @throws LabError 'engine/conflict' while nodes are attached to it
+ */
 export async function removeNetwork(api: DockerApi, name: string): Promise<void> {
   try {
     await removeByNameOrId(api, name);
   } catch (error) {
+    if (engineMessageMatches(error, /id \w+ has active endpoints/) && (await markIfUnused(api, name))) return;
     if (!engineMessageMatches(error, /ambiguous/i)) throw error;
     // There are two networks with this name, because the process that created the duplicate was killed before it could
     // remove it.
@@ -113,6 +143,47 @@ export async function removeNetwork(api: DockerApi, name: string): Promise<void>
     await Promise.all(duplicates.map(({ id }) => removeByNameOrId(api, id)));
   }
 }
+
+/**
+ * Marks a network as a leftover, unless a container uses it, even a stopped one. A busy Docker 20.10 can miscount the
+ * endpoints of a network, and then refuses to remove it until the daemon restarts (moby/moby#42119). Labels cannot be
+ * changed, so the marker is a second network. It is `ConfigOnly`, and so takes neither a bridge nor a subnet. Unlike a
+ * volume, it comes with each listing of networks, and other processes get an event for it.
+ * @returns whether the network is marked now
+ */
+async function markIfUnused(api: DockerApi, name: string): Promise<boolean> {
+  const network = (await listNetworks(api)).find((one) => one.name === name);
+  // Another process has been faster.
+  if (network === undefined) return true;
+  const users = await api.withClient({ purpose: `list the containers in ${name}` }, (docker) =>
+    docker.listContainers({ all: true, filters: { network: [name, network.id] } }),
+  );
+  if (users.length > 0) return false;
+  const Labels = { [labelKeys.lab]: network.lab, [labelKeys.leftover]: network.id };
+  const marker = {
+    Name: `${name}.leftover-${network.id.slice(0, 12)}`,
+    CheckDuplicate: true,
+    ConfigOnly: true,
+    Labels,
+  };
+  await api.withClient({ purpose: `mark the network ${name} as left over`, acceptedStatuses: [409] }, (docker) =>
+    docker.createNetwork(marker),
+  );
+  return true;
+}
+
+/** Removes the leftovers that Docker lets go of by now, and then their markers. The others stay for a later call. */
+export async function removeLeftovers(api: DockerApi, { leftovers, markers }: LabelledNetworks): Promise<void> {
+  for (const marker of markers) {
+    // The network may have been removed by hand.
+    const leftover = leftovers.find(({ id }) => id === getMarkedId(marker));
+    const removal = leftover === undefined ? Promise.resolve() : removeByNameOrId(api, leftover.id);
+    await tryRead(removal.then(() => removeByNameOrId(api, marker.id)));
+  }
+}
+
+/** Returns the id of the leftover that a network marks, or an empty text if it is no marker. */
+const getMarkedId = ({ labels }: FoundNetwork): string => labels[labelKeys.leftover] ?? '';
 
 async function removeByNameOrId(api: DockerApi, nameOrId: string): Promise<void> {
   try {
@@ -124,7 +195,7 @@ async function removeByNameOrId(api: DockerApi, nameOrId: string): Promise<void>
     if (error instanceof LabError && /active endpoints|being used|in use/i.test(error.detail ?? '')) {
       throw new LabError('engine/conflict', `Nodes are still attached to the network ${nameOrId}.`, {
         cause: error,
-        fix: 'Remove the containers that use it. If there are none, Docker has miscounted them: restart Docker, then repeat this.',
+        fix: 'Remove the containers that use it, then repeat this.',
         ...(error.detail === undefined ? {} : { detail: error.detail }),
       });
     }
@@ -146,12 +217,17 @@ export async function listDockerSubnets(
 
 /** Lists the networks of one lab or all labs, sorted by name. */
 export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
+  return (await listLabelledNetworks(api, lab)).networks;
+}
+
+/** Like {@link listNetworks}, but also lists the leftovers and their markers, which are part of no lab. */
+export async function listLabelledNetworks(api: DockerApi, lab?: string): Promise<LabelledNetworks> {
   const filters = { label: [lab === undefined ? labelKeys.lab : `${labelKeys.lab}=${lab}`] };
   const networks: readonly NetworkResponse[] = await api.withClient({ purpose: 'list networks' }, (docker) =>
     docker.listNetworks({ filters }),
   );
   // Docker returns them in random order.
-  return networks
+  const all = networks
     .map((network) => ({
       id: network.Id,
       name: network.Name,
@@ -162,6 +238,11 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
       ...((network.Links ?? []).length === 0 ? {} : { links: network.Links ?? [] }),
     }))
     .toSorted((a, b) => compareNames(a.name, b.name) || compareNames(a.id, b.id));
+  const markers = all.filter((network) => getMarkedId(network) !== '');
+  const leftovers = all.filter((one) =>
+    markers.some((marker) => getMarkedId(marker) === one.id && marker.lab === one.lab),
+  );
+  return { networks: all.filter((one) => !markers.includes(one) && !leftovers.includes(one)), leftovers, markers };
 }
 
 /**

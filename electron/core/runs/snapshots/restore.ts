@@ -6,7 +6,7 @@ import { formatRestoreSnapshotTitle } from '../../../../shared/model/snapshot.ts
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode, SnapshotId } from '../../../engines/found-resources.ts';
 import type { NetworkSpec } from '../../../engines/specs.ts';
-import { createRestoredLabId, isOfEarlierLab, readLabId } from '../../../engines/lab-id.ts';
+import { createRestoredLabId, isOfEarlierLab, isSameNetwork, readLabId } from '../../../engines/lab-id.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { getSnapshotMarkerName } from '../../../engines/snapshot-names.ts';
 import { sidecarImageName } from '../../../engines/images/images.ts';
@@ -330,17 +330,26 @@ async function refuseTakenSubnets(
   savedNetworks: readonly NetworkSpec[],
   { nodesAndNetworks }: LabInventory,
 ): Promise<void> {
+  const leftovers = (await engine.networks.listLeftovers?.(savedNetworks[0]?.lab ?? '')) ?? [];
+  // The engine gives a lab its own leftovers back.
+  const ownNetworks = [
+    ...nodesAndNetworks.networks,
+    ...leftovers.filter((one) => savedNetworks.some((saved) => isSameNetwork(one, saved))),
+  ];
   const foreignSubnets = (await engine.networks.listSubnets()).filter(
-    ({ name }) => !nodesAndNetworks.networks.some((network) => network.name === name),
+    ({ name }) => !ownNetworks.some((network) => network.name === name),
   );
   for (const { subnet } of savedNetworks) {
     const conflicting = foreignSubnets.find((other) => overlapsAnySubnet(subnet, [other.subnet]));
     if (conflicting === undefined) continue;
+    const remedy = leftovers.some(({ name }) => name === conflicting.name)
+      ? 'Restart Docker'
+      : `Remove ${conflicting.name}`;
     throw new LabError(
       'engine/subnet-taken',
       `The network ${subnet} is used by ${conflicting.name}. Nothing was changed.`,
       {
-        fix: `The lab can only be restored with its original addresses. Remove ${conflicting.name}, then restore again.`,
+        fix: `The lab can only be restored with its original addresses. ${remedy}, then restore again.`,
       },
     );
   }
