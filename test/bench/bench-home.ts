@@ -49,8 +49,8 @@ export async function benchHome(): Promise<Result[]> {
   const subject = await openSubject();
   const browser = await chromium.launch({ executablePath: chromiumPath });
   try {
-    const otherLabs = (await subject.workbench.labs.listSummaries()).map(({ name }) => name);
-    if (otherLabs.length > 0) throw new Error(`Home would also watch ${otherLabs.join(', ')}.`);
+    const otherLabs = new Set((await subject.workbench.engine.networks.list()).map(({ lab }) => lab));
+    if (otherLabs.size > 0) throw new Error(`Home would also watch ${[...otherLabs].join(', ')}.`);
     const labs: BenchLab[] = [];
     for (const [index, recipe] of recipes.entries()) {
       const name = getName(index);

@@ -26,7 +26,7 @@ export interface ClusterQueryOptions<N, T> {
   readonly sourceLabel: string;
   readonly timing: PollTiming;
   readonly now: () => Millis;
-  readonly pace?: Pace;
+  readonly pace?: Pace | undefined;
   /** Returns the nodes that can be queried, the best one first. */
   readonly listCandidates: () => readonly N[];
   /** Whether nothing arrives from a node. A query to it then neither ends nor times out. */

@@ -18,7 +18,7 @@ const eventDebounceMs = 50;
 export interface ClusterSourceOptions {
   readonly sources: LxdSources;
   readonly now: () => Millis;
-  readonly pace: Pace;
+  readonly pace?: Pace;
   /** Returns the daemons whose API responds, the best one first. */
   readonly listResponsiveDaemons: () => readonly DaemonSource[];
   /**
