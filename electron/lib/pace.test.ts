@@ -86,3 +86,12 @@ test('after a return to the full pace, it catches up until the held polls have e
   await vi.advanceTimersByTimeAsync(0);
   expect([pace.isCatchingUp, pace.maxDelayMs > 0, onCaughtUp.mock.calls.length]).toEqual([false, false, 1]);
 });
+
+test('a poll that never ends does not keep it catching up', async () => {
+  const pace = createReducedPace();
+  pace.after(1000, () => deferred<void>().promise);
+  await vi.advanceTimersByTimeAsync(2000);
+  pace.setReduced(false);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(pace.isCatchingUp).toBe(false);
+});

@@ -11,6 +11,8 @@ const timesMs = {
   intervalPerRound: 2000,
   /** How long the full pace lasts after a change, so that its consequences are seen as they happen. */
   hurry: 10_000,
+  /** A poll of a silent node never ends. By this time, views show that node as unobserved, or its server as failed. */
+  catchUp: 4000,
 } as const;
 
 /** A routine poll. If it returns a promise, {@link Pace.isCatchingUp} waits for that, and its duration is measured. */
@@ -25,6 +27,8 @@ export class Pace {
   #isReduced = false;
   #isHolding = false;
   #hurriesUntil = 0;
+  /** Null unless the pace is catching up. */
+  #stopCatchUpTimer: (() => void) | null = null;
   /** Counts the polls that were held: those in progress, and those that have ended since the last round began. */
   readonly #released = { running: 0, ended: 0 };
   #stopTimer: () => void = () => {};
@@ -34,7 +38,7 @@ export class Pace {
 
   /** True after a return to the full pace, until the polls that were held have ended. Results may be old until then. */
   get isCatchingUp(): boolean {
-    return !this.#isHolding && this.#held.size + this.#released.running > 0;
+    return this.#stopCatchUpTimer !== null;
   }
 
   /** How much older than at the full pace a result can be now, if its poll waits for up to two rounds. */
@@ -81,11 +85,19 @@ export class Pace {
     this.#stopTimer();
     if (!this.#isHolding) return;
     this.#isHolding = false;
+    this.#stopCatchUpTimer ??= nodeTimers.after(timesMs.catchUp, () => this.#endCatchUp());
     // Deferred, because the caller may be building a view, which a poll must not change halfway.
     queueMicrotask(() => {
       this.#release(Number.POSITIVE_INFINITY);
-      if (!this.isCatchingUp) this.onCaughtUp();
+      if (this.#released.running === 0) this.#endCatchUp();
     });
+  }
+
+  #endCatchUp(): void {
+    if (this.#stopCatchUpTimer === null) return;
+    this.#stopCatchUpTimer();
+    this.#stopCatchUpTimer = null;
+    this.onCaughtUp();
   }
 
   #runRound(): void {
@@ -109,7 +121,7 @@ export class Pace {
       void running.finally(() => {
         this.#released.running--;
         this.#released.ended++;
-        if (!this.#isHolding && !this.isCatchingUp) this.onCaughtUp();
+        if (this.#released.running + this.#held.size === 0) this.#endCatchUp();
       });
     }
   }
