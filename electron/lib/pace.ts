@@ -46,7 +46,10 @@ export class Pace {
     return this.#isHolding || this.isCatchingUp ? 2 * (timesMs.slowPoll + timesMs.slowRoundPause) : 0;
   }
 
-  /** Runs a poll after an interval, or later if it is held. An interval of 0 is never held. Returns its cancellation. */
+  /**
+   * Runs a poll after an interval, or later if it is held. An interval of 0 is never held.
+   * @returns a function that cancels the poll
+   */
   after(intervalMs: number, poll: Poll): () => void {
     const entry = { poll, roundsLeft: Math.ceil(intervalMs / timesMs.intervalPerRound) };
     const stopTimer = nodeTimers.after(intervalMs, () => {

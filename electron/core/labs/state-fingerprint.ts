@@ -2,8 +2,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { hasFailed } from '../../../shared/model/observed.ts';
 
 /**
- * Returns a text that changes with the roles and faults in a view. It leaves out counters, which change with each write,
- * and whether a source is unobserved, which changes all the time on a slow engine.
+ * Returns a text that changes with the roles and faults in a view. It leaves out counters, which change with each
+ * write, and whether a source is unobserved, which changes all the time on a slow engine.
  */
 export function fingerprintState({ databases, warnings }: LabView): string {
   return JSON.stringify([

@@ -16,7 +16,7 @@ export const managementNetwork = { role: 'mgmt', title: 'Management' } as const;
 
 const getNetworkName = ({ name, networkPrefix = name }: LabRequest, role: string): string => `${networkPrefix}-${role}`;
 
-/** Returns the request with a `networkPrefix`, such as `a--2`, if a network of the lab would get a name that is taken. */
+/** Returns the request with a `networkPrefix`, such as `a--2`, if the name of one of its networks is taken. */
 export function avoidNetworkNames(
   request: LabRequest,
   roles: readonly string[],
