@@ -225,7 +225,7 @@ test('Home watches its labs at the reduced pace, and not while it is hidden', as
   await expect.poll(countWatches).toBe(1);
   frames.length = 0;
   await setHidden(true);
-  await expect.poll(() => frames.join()).toContain('unsubscribe');
+  await expect.poll(() => frames.join()).toContain('"unsub"');
   expect(countWatches()).toBe(0);
   await setHidden(false);
   await expect.poll(countWatches).toBe(1);
