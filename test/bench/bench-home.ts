@@ -140,7 +140,11 @@ function readEngineMs(nodeIds: readonly string[]): number {
 
 /** Without another version, the limit is a quarter of what version 0.6.0 added to six labs on two cores. */
 function compareLoads(idle: Load, ours: Load, other: Load | undefined): Result {
-  const sumAdded = (load: Load) => consumers.reduce((sum, key) => sum + load[key] - idle[key], 0);
+  const sumAdded = (load: Load) => {
+    const sum = consumers.reduce((total, key) => total + load[key] - idle[key], 0);
+    // Home saves nothing, so other work on the engine has spoilt a sample.
+    return sum > 0 ? sum : Number.NaN;
+  };
   const describe = (title: string, load: Load) =>
     `${title}: ${consumers.map((key) => `${key} ${format(load[key])}`).join(', ')} % of a core`;
   const where = [describe('without Home', idle), describe('with Home', ours)];
