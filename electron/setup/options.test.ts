@@ -14,7 +14,7 @@ it('takes a flag that npm has kept for itself, instead of starting all tests', (
   expect({ status, stdout }).toEqual({
     status: 0,
     stdout:
-      '["cases","operations","guard","interruptions","layers","data","engines","procedures","story","platforms","learning"]\n',
+      '["cases","operations","guard","interruptions","slow-engine","layers","data","engines","procedures","story","platforms","learning"]\n',
   });
 });
 

@@ -39,7 +39,9 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   }
   const silentNodes = listSilentNodes(lab);
   if (silentNodes.length === 0) return chooseHeadline(lab, judgeDatabases(lab, now));
-  const judge = (outcome: 'best' | 'worst') => judgeDatabases(assumeCase(lab, outcome), now);
+  // In neither case is a node silent, so the notice about that is left out.
+  const warnings = lab.warnings?.filter(({ code }) => code !== 'computer/overloaded') ?? [];
+  const judge = (outcome: 'best' | 'worst') => judgeDatabases(assumeCase({ ...lab, warnings }, outcome), now);
   const common = intersectCases(lab, silentNodes, { best: judge('best'), worst: judge('worst') });
   return chooseHeadline(lab, { ...common, databaseCells: buildCells(lab, now) });
 }

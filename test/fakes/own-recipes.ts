@@ -57,6 +57,8 @@ export class UserRecipeFixture {
       () => ({ stdout: '{"role":"none"}\n' }),
       () => false,
     );
+    // No step of forming has been done. Without an answer, the node would be silent.
+    this.engine.onExec = ({ command }) => (command[3] === 'ask' ? { stdout: '1 \0'.repeat(command.length - 4) } : {});
     this.#workbench = this.#open();
     onTestFinished(async () => {
       await this.#workbench.close();

@@ -4,7 +4,7 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { DqliteSource, type DqliteStatus } from '../../electron/products/lxd/observe/dqlite-source.ts';
 import { lxdSources } from '../../electron/products/lxd/observe/sources.ts';
-import { nodeTimers } from '../../electron/lib/node-timers.ts';
+import { usualTiming } from '../fakes/engines/fake-sockets.ts';
 import type { NodeSockets } from '../../electron/engines/nodes/node-sockets.ts';
 import { issueCertificate } from '../../resources/images/microovn/src/daemon/x509.ts';
 import { readRecordedLxdBytes } from '../fakes/products/recorded-lxd.ts';
@@ -47,7 +47,7 @@ beforeEach(async () => {
     return file(path.endsWith('.key') ? pair.key : pair.certificate);
   };
   source = new DqliteSource({
-    sockets: { stream, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets,
+    sockets: { stream, ...usualTiming } as unknown as NodeSockets,
     daemonPaths: lxdSources,
     now: Date.now,
     onChange: () => statuses.push(source.status),

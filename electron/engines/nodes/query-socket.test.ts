@@ -1,13 +1,13 @@
 import { expect, it, vi } from 'vitest';
 import { querySocket } from './query-socket.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
+import { usualTiming } from '../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSockets } from './node-sockets.ts';
 
 it('closes the socket as soon as a response has more than 4 MiB', async () => {
   let send: (text: string) => void = () => undefined;
   const onText = (listener: typeof send) => (send = listener);
   const stream = { onText, onAbsent: vi.fn(), onClose: vi.fn(), write: vi.fn(), close: vi.fn() };
-  const sockets = { open: () => stream, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  const sockets = { open: () => stream, ...usualTiming } as unknown as NodeSockets;
   const asking = querySocket(sockets, {
     node: 'node-1',
     socketPath: '/stats.sock',

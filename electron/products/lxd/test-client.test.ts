@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { usualTiming } from '../../../test/fakes/engines/fake-sockets.ts';
 import type { ClientNode } from '../../core/recipes/test-client.ts';
 import { createLxdTestClient } from './test-client.ts';
 
@@ -14,7 +15,7 @@ async function daemon(onRequest: RequestListener) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const stream = () => connect((server.address() as AddressInfo).port, '127.0.0.1');
-  const from = { node: 'node-2', sockets: { stream, timeoutFactor: 1 } } as unknown as ClientNode;
+  const from = { node: 'node-2', sockets: { stream, ...usualTiming } } as unknown as ClientNode;
   const none = () => {};
   const events = { onRole: none, onArrival: none, onEnded: none };
   return createLxdTestClient(from, '/unix.socket').connect({ address: '', node: 'node-2' }, events);

@@ -27,6 +27,7 @@ import { assertFakeCallNotCancelled, fakeNotRunningError, isRunningOrPaused, typ
 import { FakeNodes } from './fake-nodes.ts';
 import { FakeProcess, type FakeProgram } from './fake-process.ts';
 import { FakeSnapshots } from './fake-snapshots.ts';
+import { answerPings } from './fake-relay.ts';
 import { FakeVolumes } from './fake-volumes.ts';
 
 /**
@@ -39,7 +40,7 @@ export class FakeEngine implements Engine, Engines {
   /** Returns the results of commands. The default is exit code 0 without output. */
   onExec: (exec: FakeExec) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
   /** Called for each attached or sidecar command, so that the test can script its output and exit. */
-  onAttach: (program: FakeProgram) => void = () => undefined;
+  onAttach: (program: FakeProgram) => void = answerPings;
   usage = { cpuPercent: 1.5, memoryMiB: 64 };
 
   private readonly callLog = new FakeCalls();

@@ -37,6 +37,7 @@ export function buildActiveBackupLab(
     state: isUp(node) ? 'running' : 'stopped',
   }));
   const nodes = names.map((name) => ({
+    answers: { answers: true },
     name,
     state: isUp(name) ? 'running' : 'stopped',
     services: name === northd && isUp(name) ? ['central', 'northd'] : ['central'],

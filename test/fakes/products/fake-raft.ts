@@ -1,4 +1,4 @@
-import { nodeTimers } from '../../../electron/lib/node-timers.ts';
+import { usualTiming } from '../engines/fake-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../electron/engines/nodes/node-sockets.ts';
 
 /** Milliseconds between two messages of a follower to its leader, with an election timer of 1 s. */
@@ -50,7 +50,7 @@ export class FakeRaft {
         close: () => {},
       };
     };
-    return { open, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+    return { open, ...usualTiming } as unknown as NodeSockets;
   }
 
   #respond(number: number, method: string): unknown {

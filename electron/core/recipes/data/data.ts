@@ -102,8 +102,8 @@ export const dataTimeoutMs = 2 * 60 * 60_000;
 
 /**
  * Returns the path at which a load leaves the data as it was at the switch, in the node that accepted writes. An empty
- * file says that no client has written since the backup. It is outside the workspace, so that `quorate finish` can still
- * fetch it if Quorate is killed. Each load first removes those of earlier ones.
+ * file says that no client has written since the backup. It is outside the workspace, so that `quorate finish` can
+ * still fetch it if Quorate is killed. Each load first removes those of earlier ones.
  */
 export const getReplacedDataPath = (backupId: string): string => `/var/tmp/quorate-replaced.${backupId}`;
 

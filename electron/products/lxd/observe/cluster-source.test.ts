@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../test/fakes/engines/fake-sockets.ts';
 import { ClusterSource } from './cluster-source.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import { lxdSources } from './sources.ts';
@@ -17,7 +17,7 @@ let members: DaemonSource[];
 
 const member = (socket: string, leader: string | null) =>
   ({
-    sockets: { stream: () => connect(join(folder, socket)), timeoutFactor: 1, timers: nodeTimers },
+    sockets: { stream: () => connect(join(folder, socket)), ...usualTiming },
     dqliteStatus: { leader },
   }) as unknown as DaemonSource;
 

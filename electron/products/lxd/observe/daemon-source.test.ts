@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Engine } from '../../../engines/engine.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { DaemonSource } from './daemon-source.ts';
 import { lxdSources } from './sources.ts';
@@ -20,7 +20,7 @@ it('reports that a daemon responds again after a pause of its node, although its
   const reported: boolean[] = [];
   const source: DaemonSource = new DaemonSource({
     engine: {} as Engine,
-    sockets: { stream, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets,
+    sockets: { stream, ...usualTiming } as unknown as NodeSockets,
     sources: lxdSources,
     now: Date.now,
     nodeId: 'id',
@@ -57,7 +57,7 @@ it('does not say that the API responds while the daemon waits for the upgrade of
   const stream = (path: string) => connect(join(folder, path === lxdSources.socketPath ? 'sock' : 'no file'));
   const source = new DaemonSource({
     engine: {} as Engine,
-    sockets: { stream, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets,
+    sockets: { stream, ...usualTiming } as unknown as NodeSockets,
     sources: lxdSources,
     now: Date.now,
     nodeId: 'id',

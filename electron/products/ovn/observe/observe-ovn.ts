@@ -10,6 +10,7 @@ import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/pro
 import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
 import { toObserved } from '../../../core/observers/poll-nodes.ts';
+import { nodeTimers } from '../../../lib/node-timers.ts';
 import { createOvsdbProbe } from '../client/probe.ts';
 import { formatAllRemotes, remoteKeys } from '../client/remote-settings.ts';
 import { ChassisWatch } from './chassis/watch.ts';
@@ -20,6 +21,7 @@ import { NetworkReader } from './network/reader.ts';
 import { hasLoadedMarker } from '../data/loaded-marker.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
+import { BacklogCheck } from './northd/backlog-check.ts';
 import { NorthdWatch } from './northd/watch.ts';
 import type { ProductMember, ProductMembership, OvnSources } from './sources.ts';
 import { buildUnformedWarning, addUnfinishedMembers } from './unfinished.ts';
@@ -51,6 +53,7 @@ class OvnWatch implements ProductWatch {
   /** The schema check of each database, by database id. */
   readonly #schemaChecks = new Map<string, SchemaCheck>();
   readonly #northd: NorthdWatch;
+  readonly #backlogCheck: BacklogCheck;
   readonly #logQuotes: LogQuotes;
   /** The observer of the chassis, or null if the lab's nodes are not chassis. */
   readonly #chassis: ChassisWatch | null;
@@ -105,6 +108,7 @@ class OvnWatch implements ProductWatch {
       this.#clientProbes.set(id, probeClients(lab, probe));
     }
     this.#northd = lab.addPart(new NorthdWatch(lab, sources, routes, (node, id) => this.#getRemotesSetting(node, id)));
+    this.#backlogCheck = lab.addPart(new BacklogCheck(lab.reportChange));
     this.#logQuotes = lab.addPart(new LogQuotes(lab));
     this.#chassis = sources.chassis === null ? null : lab.addPart(new ChassisWatch(lab, sources.chassis));
     const contents = {
@@ -176,7 +180,10 @@ class OvnWatch implements ProductWatch {
     // `backlog` is a change that northd has not processed yet. `network` serves as the revision, since it changes with
     // the contents of the databases.
     const networkState = this.#networkReader.read(nodeNames);
-    const { logical, network, backlog } = networkState;
+    const { logical, network } = networkState;
+    const southboundNode = nodes.findByName(this.#southbound.node ?? '');
+    const timers = southboundNode === undefined ? nodeTimers : this.lab.getSockets(southboundNode.id).timers;
+    const backlog = this.#backlogCheck.filter(networkState.backlog, timers);
     const northd = this.#northd.evaluate(
       probedDatabases.map(({ database }) => database),
       { backlog, revision: network },

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { LabRequest } from '../../../../../shared/model/request.ts';
 import { FakeEngine } from '../../../../../test/fakes/engines/fake-engine.ts';
 import type { FoundNode } from '../../../../engines/found-resources.ts';
@@ -46,8 +46,7 @@ test.each([100, 6000])('an initial poll finds a stopped database of the switch, 
   });
   vi.spyOn(LabSockets.prototype, 'getForNode').mockReturnValue({
     open,
-    timeoutFactor: 1,
-    timers: nodeTimers,
+    ...usualTiming,
     setDown: () => {},
   } as unknown as NodeSockets);
   vi.spyOn(DaemonConnection.prototype, 'query').mockResolvedValue(['connected', 'running']);

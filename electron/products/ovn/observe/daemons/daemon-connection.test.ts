@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import { LabError } from '../../../../../shared/errors.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { DaemonConnection } from './daemon-connection.ts';
@@ -18,7 +18,7 @@ function socketsWith(files: Readonly<Record<string, string | null>>) {
       ? new Readable({ read: (): void => void 0 }).destroy(failed)
       : Readable.from([Buffer.from(text)]);
   };
-  return { stream, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  return { stream, ...usualTiming } as unknown as NodeSockets;
 }
 
 test.each([
@@ -65,7 +65,7 @@ test('waits for the socket of a daemon that starts, but not of one that ends', a
       close: () => {},
     };
   };
-  const sockets = { stream, open, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  const sockets = { stream, open, ...usualTiming } as unknown as NodeSockets;
   const link = new DaemonConnection(sockets, { program: 'ovn-northd', runFolder: '/run' });
   const askedSoon = () => Promise.race([link.query('status'), vi.advanceTimersByTimeAsync(100).then(() => 'waits')]);
   expect(await askedSoon()).toEqual(['active']);

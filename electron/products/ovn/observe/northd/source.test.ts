@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { NorthdSource } from './source.ts';
 
@@ -14,8 +14,7 @@ const files: Readonly<Record<string, string>> = {
 
 test('knows the run script of a northd that is connected, since that can be to a wrong port', async () => {
   const sockets = {
-    timeoutFactor: 1,
-    timers: nodeTimers,
+    ...usualTiming,
     stream: (path: string) => Readable.from([Buffer.from(files[path.replace(/^file:/, '')] ?? '')]),
     open: () => {
       let respond: (text: string) => void = () => {};

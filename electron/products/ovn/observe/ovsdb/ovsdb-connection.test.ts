@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { serverInactivityProbe } from './database-server.ts';
 import { OvsdbConnection, type InactivityProbe } from './ovsdb-connection.ts';
@@ -33,7 +33,7 @@ function connect(use: InactivityProbe | null = null, timeoutFactor = 1): OvsdbCo
     };
   };
   connection = new OvsdbConnection({
-    sockets: { open, timeoutFactor, timers: nodeTimers } as unknown as NodeSockets,
+    sockets: { open, ...usualTiming, timeoutFactor } as unknown as NodeSockets,
     socketPath: '/run/db.sock',
     name: 'OVN_Northbound on node-1',
     now: () => Date.now(),

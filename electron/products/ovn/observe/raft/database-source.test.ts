@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { ovsdbRaft } from '../../traits.ts';
 import { DatabaseSource } from './database-source.ts';
@@ -24,7 +24,7 @@ class Server {
   readonly questions: Question[] = [];
   #closes: ((reason: string) => void)[] = [];
 
-  readonly sockets = { open: () => this.#open(), timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  readonly sockets = { open: () => this.#open(), ...usualTiming } as unknown as NodeSockets;
 
   #open(): NodeSocket {
     let text: (piece: string) => void = () => {};

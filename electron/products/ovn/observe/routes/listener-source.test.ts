@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { formatEndpoint } from './endpoints.ts';
@@ -15,8 +15,7 @@ function createNode() {
     northdOptions: [] as string[],
     requests,
     sockets: {
-      timeoutFactor: 1,
-      timers: nodeTimers,
+      ...usualTiming,
       stream: () => {
         const port = node.port.toString(16).toUpperCase();
         const lines = [

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { ovsdbSync } from '../../traits.ts';
 import { SyncSource } from './source.ts';
@@ -38,7 +38,7 @@ function server(status = 'state: active\n') {
       close: () => {},
     };
   };
-  return { asked, sockets: { open, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets };
+  return { asked, sockets: { open, ...usualTiming } as unknown as NodeSockets };
 }
 
 /** One connection to 172.28.31.11 port 6641. */
@@ -118,8 +118,7 @@ test.each([
       sockets: {
         open,
         stream: () => Readable.from([]),
-        timeoutFactor: 1,
-        timers: nodeTimers,
+        ...usualTiming,
       } as unknown as NodeSockets,
       node: 'node-1',
       database: { ...database, file: '/nb.db' },
@@ -143,7 +142,7 @@ test('a server whose socket was deleted only counts as absent once it has exited
     onAbsent: (listener) => void (path === database.socket && setImmediate(listener)),
   });
   const stream = () => Readable.from([Buffer.from(boundSockets)]);
-  const sockets = { open, stream, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  const sockets = { open, stream, ...usualTiming } as unknown as NodeSockets;
   const made = new SyncSource({ sockets, node: 'node-1', database, now: () => 5, onChange: () => {} });
   source = made;
   await vi.waitFor(() =>

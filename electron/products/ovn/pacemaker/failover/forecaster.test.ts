@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { loadRecordedSimulation } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
 import type { ExecOptions } from '../../../../engines/node-access.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import { FailoverForecaster } from './forecaster.ts';
 
 const { crmMon, runQuery } = loadRecordedSimulation('healthy');
@@ -23,7 +24,7 @@ async function exec(_id: string, [program = '', ...words]: readonly string[], { 
 const lab = {
   engine: { exec },
   nodes: { findByName: () => undefined, getState: () => 'running' },
-  getSockets: () => ({ timeoutFactor: 1, stream: () => Readable.from([Buffer.from(kept)]) }),
+  getSockets: () => ({ ...usualTiming, stream: () => Readable.from([Buffer.from(kept)]) }),
   now: () => Date.now(),
   reportChange: () => {},
 } as unknown as ObservedLab;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readPacemakerFixture } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 import { BalancerSource } from './balancer-source.ts';
@@ -27,7 +27,7 @@ it('a balancer is late for a while before it counts as not responding', async ()
       close: () => {},
     };
   };
-  const sockets = { open, timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  const sockets = { open, ...usualTiming } as unknown as NodeSockets;
   const source = new BalancerSource({ sockets, node: 'balancer', now: () => Date.now(), onChange: () => {} });
   await vi.advanceTimersByTimeAsync(100);
   expect([source.answers, source.isResponseLate]).toEqual([true, false]);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { PacemakerNodeSource } from './node-source.ts';
 import { readPacemakerFixture } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
@@ -14,7 +14,7 @@ class FakeNode {
   /** The answer to `state`. */
   report = part('addresses', '');
   says: (word: 'changed' | 'same') => void = () => {};
-  readonly sockets = { open: () => this.#open(), timeoutFactor: 1, timers: nodeTimers } as unknown as NodeSockets;
+  readonly sockets = { open: () => this.#open(), ...usualTiming } as unknown as NodeSockets;
 
   #open(): NodeSocket {
     let send: (text: string) => void = () => {};
