@@ -80,6 +80,13 @@ describe.each(Object.entries(ways))('nodes that are silent %s', (_way, toSilent)
       });
   });
 
+  it('make no cluster of their own while the others have yet to respond', () => {
+    const asking = ({ node }: Replica) =>
+      createReplica({ node, source: '', observedAt: null, kind: 'unknown', answers: false, asking: true });
+    for (const database of [raft, dqlite(['up', 'up', 'up'])])
+      expect(getTally(change(silent(database, 1), [2, 3], asking)).state).toBe('unknown');
+  });
+
   it('are not taken for a second primary', () => {
     expect(getTally(silent(activeBackup(['active', 'active', 'backup']), 1))).toMatchObject({ leaders: ['node-2'] });
   });

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../model/database.ts';
-import type { Observed } from '../model/observed.ts';
+import { isUnobserved, type Observed } from '../model/observed.ts';
 import type { Tally } from '../model/quorum.ts';
 import type { Replica } from '../model/replica.ts';
 import { hasElections } from '../model/replication.ts';
@@ -49,7 +49,10 @@ export function tallyWithSilence(database: DatabaseView, count: (database: Datab
   const namedLeaders = listNamedLeaders(database);
   const leaders = best.leaders.filter((node) => !silentNodes.includes(node) || namedLeaders.includes(node));
   const hasLeader = leaders.length > 0 || database.traits.leaderless === true;
-  const isInDoubt = best.state === 'quorum' && !(hasLeader && voting.length >= best.needed);
+  // The best case knows nothing of a server whose first response is outstanding, so it may be too bad.
+  const isAwaited = database.replicas.some((one) => isUnobserved(one) && !isOnSilentNode(one));
+  const isInDoubt =
+    best.state === 'quorum' ? !(hasLeader && voting.length >= best.needed) : isAwaited && best.state !== 'split';
   return {
     ...best,
     state: isInDoubt ? 'unknown' : best.state,

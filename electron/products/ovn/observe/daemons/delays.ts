@@ -90,7 +90,10 @@ export class FaultDelays {
   #lastRoundAt = 0;
   #isWarningImminent = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'getSettledMs' | 'reportChange'> & Partial<Pick<ObservedLab, 'pace'>>) {
+  constructor(
+    private readonly lab: Pick<ObservedLab, 'now' | 'getSettledMs' | 'reportChange'> &
+      Partial<Pick<ObservedLab, 'pace'>>,
+  ) {
     this.#observerStartedAt = lab.now();
     this.#debouncer = new ProblemDebouncer(lab.reportChange, lab.pace);
   }

@@ -12,5 +12,9 @@ it('passes a backlog on only after the clock of the Southbound has run, and then
   due.pop()?.();
   expect(onConfirmed).toHaveBeenCalledOnce();
   expect([check.filter(null, timers), check.filter(backlog, timers), check.waiting]).toEqual([null, backlog, false]);
-  expect([check.filter({ ...backlog, changeId: 'b' }, timers), check.filter(null, timers), due]).toEqual([null, null, []]);
+  expect([check.filter({ ...backlog, changeId: 'b' }, timers), check.filter(null, timers), due]).toEqual([
+    null,
+    null,
+    [],
+  ]);
 });
