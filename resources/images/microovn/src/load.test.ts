@@ -1,15 +1,13 @@
-import { loadavg } from 'node:os';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { stubMachineLoad } from '../../../../test/fakes/machine-load.ts';
 import { stretchTimeout } from './load.ts';
 
-vi.mock('node:os', () => ({ cpus: () => [{}, {}], loadavg: vi.fn<() => number[]>() }));
-
 it.for([
-  [0.5, 2000],
-  [8, 2000],
-  [32, 8000],
-  [135, 20_000],
-] as const)('at a load of %d on two processors, stretches 2 s to %d ms', ([load, timeoutMs]) => {
-  vi.mocked(loadavg).mockReturnValue([load, 0, 0]);
+  [0.25, 2000],
+  [4, 2000],
+  [16, 8000],
+  [67, 20_000],
+] as const)('at a load of %d for each processor, stretches 2 s to %d ms', ([load, timeoutMs]) => {
+  stubMachineLoad(load);
   expect(stretchTimeout(2000)).toBe(timeoutMs);
 });

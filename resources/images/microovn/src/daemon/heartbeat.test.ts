@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { stubMachineLoad } from '../../../../../test/fakes/machine-load.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { LocalMember } from './local-member.ts';
 import { deleteMember } from './operations.ts';
 
 vi.mock('./log.ts');
-vi.mock('../load.ts', () => ({ stretchTimeout: (timeoutMs: number) => timeoutMs }));
 beforeEach(() => {
+  stubMachineLoad(0);
   vi.useFakeTimers();
   return () => vi.useRealTimers();
 });
