@@ -107,6 +107,12 @@ const interruptions = {
 };
 
 /**
+ * A healthy lab of each recipe, watched through an engine that is slow for some of its nodes.
+ * @type {Part}
+ */
+const slowEngine = { ...buildRecipeCasesPart(recipeNames), name: 'slow-engine', files: 'endurance/slow-engine' };
+
+/**
  * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they run only a sample of their
  * repetitive cases (`test/runner/sample.ts`).
  * @type {readonly Part[]}
@@ -122,6 +128,7 @@ export const longParts = [
   },
   { name: 'guard', files: 'engine/guard-*' },
   interruptions,
+  slowEngine,
   { ...layers, shortenedTo: 'one file' },
   { name: 'data', files: 'engine/data-* engine/postgres-data* engine/*-data', packages: keyring },
   {
@@ -222,6 +229,7 @@ export const parts = [
   procedures,
   story,
   interruptions,
+  slowEngine,
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',
@@ -260,6 +268,7 @@ export const parts = [
   // busy.
   { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },
   { name: 'large-lab', files: 'endurance/large-lab', images: 'ovn' },
+  { name: 'busy-machine', files: 'e2e/busy-machine', images: 'ovn microovn net' },
   { name: 'soak', files: 'e2e/soak', images: 'ovn etcd patroni net' },
   // The layout tests need no containers, but would add five minutes to every commit.
   { name: 'layout', files: 'e2e/layout-* e2e/shell-look', images: '' },

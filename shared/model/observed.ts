@@ -12,6 +12,16 @@ export interface Observed {
   readonly observedAt: Millis | null;
   /** Whether the source responds now. If not, the other values are the last known ones. */
   readonly answers: boolean;
-  /** Set while waiting for the first response, until a request fails. */
+  /** Set while the source is unobserved: its first response is outstanding, or its node is silent. */
   readonly asking?: true;
+  /** Since when nothing has come through from the source's node, although it runs. That is no failure of the source. */
+  readonly silentSince?: Millis;
 }
+
+/** Whether nothing is known about a source at present: it has neither responded, nor been seen to fail. */
+export const isUnobserved = ({ answers, asking }: Pick<Observed, 'answers' | 'asking'>): boolean =>
+  !answers && asking === true;
+
+/** Whether there is evidence that a source does not respond. */
+export const hasFailed = (observed: Pick<Observed, 'answers' | 'asking'>): boolean =>
+  !observed.answers && !isUnobserved(observed);

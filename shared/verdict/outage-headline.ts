@@ -7,9 +7,9 @@ import type { VerdictInput, Verdict } from './verdict-types.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { ObstacleCause, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
-import { findRootCause, type Warning } from '../model/warning.ts';
+import { hasTrait, findRootCause, type Warning } from '../model/warning.ts';
 import { isLinkSymptom } from './link-warnings.ts';
-import { isAboutManager, isOutageWarning, isWorkInProgress } from './warning-kinds.ts';
+import { isAboutManager, isWorkInProgress } from './warning-kinds.ts';
 import { hasNoReplicas, describeImpairedServers, findQuorumWaitReason, type StripCell } from './strip-cell.ts';
 
 /** The part of a verdict that users see: two lines of text, a status icon (`mark`) and a background colour. */
@@ -76,7 +76,7 @@ function addRootCause(lab: VerdictInput, detail: string): string {
     if (cause === null || warning.node !== undefined || isLinkSymptom(warning)) return false;
     const isAboutCluster = cause.node === undefined && cause.database !== undefined;
     if (cause.code === 'interface/down') return true;
-    return isAboutManager(cause) || isWorkInProgress(cause) || (isAboutCluster && !isOutageWarning(cause));
+    return isAboutManager(cause) || isWorkInProgress(cause) || (isAboutCluster && !hasTrait(cause, 'outage'));
   };
   const causeText = describeFirstFault(lab, hasHiddenCause);
   return causeText === null || detail.includes(causeText) ? detail : `${causeText} · ${detail}`;

@@ -1,15 +1,16 @@
 import type { JoinMistake } from '../../../shared/model/forming.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
+import { hasTrait, type Warning } from '../../../shared/model/warning.ts';
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { isInformationalWarning } from '../../../shared/verdict/health.ts';
+import { isInArea } from '../../../shared/verdict/warning-kinds.ts';
 import { hasJoined, hasOwnCluster } from '../recipes/by-hand.ts';
 import type { FailureExplanation } from '../steps/step.ts';
 import type { GuidedCommands, PausedPlan } from './paused-plan.ts';
 import { type Progress } from './progress.ts';
 import { formatShownCommand } from './typed-text.ts';
-import type { TypedCommand } from './typed-commands.ts';
+import { listLeadingWords, type TypedCommand } from './typed-commands.ts';
 import type { StrayEntry } from './stray-entry.ts';
 
 /** A mistake, and what it takes to get out of it. Its texts are not masked. */
@@ -143,26 +144,14 @@ function findAttemptedStep(
 }
 
 /**
- * Returns a command's program and subcommands, e.g. `microovn cluster join`, without what a user may type otherwise.
- */
-function listLeadingWords(line: string): readonly string[] {
-  const [program = '', ...args] = (line.replace(/^(?:… )?(?:runuser .*? -- )?/, '').split(' ') ?? []).filter(
-    (word) => !word.startsWith('-'),
-  );
-  const subcommandCount = args.findIndex((word) => !/^[a-z][a-z_-]*$/.test(word));
-  const subcommands = args.slice(0, subcommandCount === -1 ? undefined : subcommandCount).slice(0, 2);
-  return program === '' ? [] : [program.replace(/.*\//, ''), ...subcommands];
-}
-
-/**
- * Whether a warning only says that a node's server does not work yet.
+ * Whether a warning is about a node whose server is not expected to work yet, and not about its membership, its
+ * interfaces or its absence.
  * @param waitingNodes those that have steps left, or have just had their last
  */
 export const isAboutWaitingNode = (warning: Warning, waitingNodes: readonly string[]): boolean =>
   waitingNodes.includes(warning.node ?? '') &&
-  !/^(?:link|disk|member|interface)\/|^node\/(?:away|out-of-memory)$|^replica\/(?:crashing|foreign|damaged)$/.test(
-    warning.code,
-  );
+  warning.code !== 'node/away' &&
+  !isInArea(warning, 'member', 'interface');
 
 /** Finds a running node that is no member, and about which an observer warns. */
 function findStuckNode({ plan, view, waitingNodes }: Facts): FoundMistake | null {
@@ -176,7 +165,8 @@ function findStuckNode({ plan, view, waitingNodes }: Facts): FoundMistake | null
       outsiders.includes(one.node ?? '') &&
       !isInformationalWarning(one) &&
       one.recoversFrom === undefined &&
-      !isAboutWaitingNode(one, waitingNodes),
+      // A full disk has a repair of its own, and does not show that the node has tried to join.
+      (!isAboutWaitingNode(one, waitingNodes) || (hasTrait(one, 'diagnosis') && !hasTrait(one, 'disk'))),
   );
   if (warning?.node === undefined) return null;
   const { node, message, quote } = warning;

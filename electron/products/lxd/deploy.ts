@@ -41,6 +41,7 @@ import { importTinyImageStep } from './tiny-image.ts';
 import { alternateZones, failureDomainSteps, getIntendedZone } from './zones.ts';
 import { bootstrapOf, guided, joinOf } from '../../core/steps/guide.ts';
 import { readLxdToken } from './token.ts';
+import { createNoResponseError } from '../../core/recipes/no-response.ts';
 
 /**
  * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. One node bootstraps the
@@ -82,6 +83,7 @@ export function planLxdDeployment(dialect: LxdLabDialect, lab: LabContext): read
     ...(clusterExists
       ? nonMembersReadySteps(dialect, nonMembers, interruptedNodes)
       : [bootstrapStep(dialect, peer, nodes, settings)]),
+    ...(members.size === 1 ? restOfBootstrapSteps(dialect, lab, peer.node, settings) : []),
     ...secretSteps(dialect, peer, settings, { clusterExists, hasJoiningNodes }),
     ...(mustWaitForOnlineMember ? [memberOnlineStep(dialect, peer.node)] : []),
     ...joiningNodes.flatMap((nonMember) => lxdJoinSteps(dialect, peer, nonMember, settings)),
@@ -177,6 +179,23 @@ function bootstrapStep(dialect: LxdLabDialect, peer: LxdNode, nodes: readonly Lx
     ),
     runsAsEachNodeStarts: true,
   };
+}
+
+/** Returns the step that sets the offline threshold, if a bootstrap was interrupted after its preseed. */
+function restOfBootstrapSteps(
+  dialect: LxdLabDialect,
+  { view }: LabContext,
+  node: string,
+  { offlineThreshold }: LxdSettings,
+): readonly Step[] {
+  const key = 'cluster.offline_threshold';
+  const isMissing = view?.config?.[key] === String(defaultOfflineThresholdSeconds);
+  if (!isMissing || offlineThreshold === defaultOfflineThresholdSeconds) return [];
+  return [
+    commandsStep('threshold', 'Set the offline threshold', [
+      [buildSetConfigCommand(dialect, node, key, offlineThreshold)],
+    ]),
+  ];
 }
 
 /**
@@ -329,15 +348,7 @@ export function listLxdMemberNodes({ resources, view }: CurrentLabState): Readon
   const unresponsiveNodes = nodesThatHaveRun.filter(
     (name) => replicas.find(({ node }) => node === name)?.answers !== true,
   );
-  if (unresponsiveNodes.length > 0) {
-    throw new LabError(
-      'source/silent',
-      `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
-      {
-        fix: `Restart ${unresponsiveNodes.join(', ')}, then finish the lab.`,
-      },
-    );
-  }
+  if (unresponsiveNodes.length > 0) throw createNoResponseError(view, unresponsiveNodes, 'whether there is a cluster');
   // A replica of the kind 'none' means that the daemon has no cluster database.
   return new Set(replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node));
 }

@@ -16,7 +16,7 @@ it('lets a node join if each database works, or has not formed yet', () => {
 
 it.for<[string, string, DatabaseView]>([
   ['is split', 'Repair the cluster', activeBackup(['active', 'active'])],
-  ['does not respond', 'Start its nodes', cluster(['silent', 'silent'])],
+  ['does not respond', 'Try again', cluster(['silent', 'silent'])],
   [
     'has no active copy',
     'Promote a backup',
@@ -70,4 +70,15 @@ it.for<[string, DatabaseView, erase: string | null, leave: string | null]>([
 ])('decides whether a new node can be erased, or can leave, if it is %s', ([, database, erase, leave]) => {
   const view = { databases: [database] };
   expect([explainWhyNodeIsNeeded(view, 'node-2'), explainLeaveRefusal(view, 'node-2')]).toEqual([erase, leave]);
+});
+
+it('undoes no join while the new node, or the whole cluster, is unobserved', () => {
+  const unobserved = { answers: false, asking: true } as const;
+  const kept = /^node-3 is kept, because it is unknown/;
+  const lastSeenEmpty = withReplicaOverrides(cluster(['up', 'up', 'up']), {
+    'node-3': { ...noReplica, ...unobserved },
+  });
+  expect(explainWhyNodeIsNeeded(threeNodeLab([lastSeenEmpty]), 'node-3')).toMatch(kept);
+  const unseen = withReplicaOverrides(cluster(['silent', 'silent', 'silent']), { 'node-1': unobserved });
+  expect(explainLeaveRefusal(threeNodeLab([unseen]), 'node-3')).toMatch(kept);
 });

@@ -88,11 +88,12 @@ class LxdWatch implements ProductWatch {
     private readonly lab: ObservedLab,
     private readonly productLayout: LxdSources,
   ) {
-    const { engine, now, reportChange: onChange } = lab;
+    const { engine, now, pace, reportChange: onChange } = lab;
     this.#cluster = lab.addPart(
       new ClusterSource({
         sources: productLayout,
         now,
+        pace,
         listResponsiveDaemons: () => this.#listResponsiveMembers().filter(({ isServing }) => isServing),
         listSteadyDaemons: () =>
           this.#listResponsiveMembers().filter(({ canQueryGlobalDatabase }) => canQueryGlobalDatabase),
@@ -102,13 +103,14 @@ class LxdWatch implements ProductWatch {
     this.#unreachablePeers = lab.addPart(new UnreachablePeers(onChange, () => lab.links.worstDelayMs));
     this.#stuckMembers = new StuckMembers({
       now,
+      pace,
       query: ({ sockets }, timeoutMs) =>
         requestDaemon(sockets, productLayout.socketPath, { path: '/1.0/projects', timeoutMs }),
       onChange,
     });
     this.#debouncers = {
-      votes: lab.addPart(new ProblemDebouncer(onChange)),
-      leftovers: lab.addPart(new ProblemDebouncer(onChange)),
+      votes: lab.addPart(new ProblemDebouncer(onChange, pace)),
+      leftovers: lab.addPart(new ProblemDebouncer(onChange, pace)),
     };
     this.#daemons = lab.openSources(
       (options, { id, name, startedAt }) =>
@@ -302,10 +304,10 @@ class LxdWatch implements ProductWatch {
   }
 
   /**
-   * Returns the members whose daemon is responsive, ordered by how suitable they are for queries: serving before not
-   * serving, then connected before cut, then the leader (which sees every heartbeat) before the others. Left out are
-   * nodes that are no Raft server, and *foreign* nodes, which follow the leader of another cluster, e.g. after a
-   * reinstallation.
+   * Returns the members whose daemon is responsive, ordered by how suitable they are for queries: heard before silent,
+   * serving before not serving, connected before cut, then the leader (which sees every heartbeat) before the others.
+   * Left out are nodes that are no Raft server, and *foreign* nodes, which follow the leader of another cluster, e.g.
+   * after a reinstallation.
    */
   #listResponsiveMembers(): readonly DaemonSource[] {
     const foreignNodes = listForeignLxdNodes(this.#listServers());
@@ -314,7 +316,8 @@ class LxdWatch implements ProductWatch {
       if (daemon === null || daemon.ownRaftServer === null || foreignNodes.includes(node.node)) return [];
       const isCut = listDetachedAddresses(node).length > 0;
       // Each penalty outweighs all that follow it.
-      const penalty = (daemon.isServing ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1);
+      const flaws = [daemon.sockets.isCutOff, !daemon.isServing, isCut, !isDqliteLeader(daemon)];
+      const penalty = flaws.reduce((sum, hasFlaw) => 2 * sum + Number(hasFlaw), 0);
       return [{ daemon, penalty }];
     });
     return daemonsWithPenalty.toSorted((a, b) => a.penalty - b.penalty).map(({ daemon }) => daemon);

@@ -172,7 +172,7 @@ export class UnreachablePeers {
   /** Reads the TCP connections of the leader's node, schedules the next poll, and reports if `peers` has changed. */
   async #poll(sockets: NodeSockets): Promise<void> {
     const stream = sockets.stream('file:/proc/net/tcp');
-    const stopTimer = nodeTimers.after(timingMs.timeout, () => stream.destroy());
+    const stopTimer = sockets.timers.after(timingMs.timeout, () => stream.destroy());
     this.#cancelPoll = () => {
       stopTimer();
       stream.destroy();
@@ -188,7 +188,7 @@ export class UnreachablePeers {
     this.#cancelPoll();
     // After a first retransmission, poll sooner, because the second one makes the peer unreachable.
     const hasRetransmission = connections?.some((one) => one.isEstablished && one.retransmissions === 1) === true;
-    this.#cancelPoll = nodeTimers.after(
+    this.#cancelPoll = (hasRetransmission ? nodeTimers : sockets.pace).after(
       hasRetransmission ? timingMs.intervalAfterRetransmission : getMsUntilAlignedTick(timingMs.interval),
       () => void this.#poll(sockets),
     );

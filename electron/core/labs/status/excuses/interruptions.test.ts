@@ -57,7 +57,7 @@ beforeEach(async () => {
   };
   labs = new Labs({ engine: lab.engine, recipes: lab.recipes, now: () => Date.now(), watchHistory });
   silence(0);
-  labs.watch('a', (next) => (view = next), vi.fn(), false);
+  labs.watch('a', (next) => (view = next), vi.fn(), { needsUsage: false });
   labs.watchEvents('a', (batch) => events.push(...batch));
   new IncidentRecorder(
     labs,
@@ -250,53 +250,5 @@ describe('a restart of the engine', () => {
   it('is not mentioned if somebody had killed the nodes', async () => {
     await restart({ exitCode: 137 });
     expect(analyseFaults(view, events)).toMatchObject({ notice: null, faults: { length: 3 } });
-  });
-});
-
-describe('timeouts', () => {
-  const slowDown = (...slowNodes: readonly string[]) => {
-    lab.engine.onExec = ({ node }) =>
-      slowNodes.includes(node.node) ? new Promise((resolve) => setTimeout(() => resolve({}), 3000)) : {};
-  };
-
-  it('are put down to overload for as long as an empty command is slow in all nodes', async () => {
-    slowDown(...names);
-    silence(2);
-    await seconds(1);
-    expect(codes()).toEqual([]);
-    await seconds(30);
-    expect([codes(), headline()]).toEqual([
-      ['computer/overloaded'],
-      ['Unknown', 'This computer or the engine is overloaded', 'none'],
-    ]);
-    expect([stored(), listRepairs(view, [])]).toEqual([[], []]);
-    slowDown();
-    await seconds(10);
-    expect(headline()[2]).toBe('danger');
-  });
-
-  it("are the servers' fault if any node is fast, even if load comes later", async () => {
-    slowDown('node-2', 'node-3');
-    silence(2);
-    await seconds(5);
-    slowDown(...names);
-    silence(3);
-    await seconds(10);
-    expect(codes()).toContain('database/no-quorum');
-  });
-
-  it('do not hide a fault that is known', async () => {
-    slowDown(...names);
-    await lab.engine.nodes.pause(lab.getNodeId('node-3'));
-    await seconds(1);
-    silence(2);
-    await seconds(10);
-    expect(codes()).toContain('database/no-quorum');
-  });
-
-  it('are not looked into while there are none', async () => {
-    slowDown(...names);
-    await seconds(30);
-    expect([codes(), lab.engine.calls.filter((call) => call.startsWith('exec'))]).toEqual([[], []]);
   });
 });

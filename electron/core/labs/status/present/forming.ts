@@ -1,10 +1,10 @@
 import type { Forming } from '../../../../../shared/model/forming.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { listSubjects, toReference, type Warning } from '../../../../../shared/model/warning.ts';
+import { hasTrait, listSubjects, toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
 import { buildForming, listWaitingNodes } from '../../../forming/forming-view.ts';
+import { applyExcuse } from '../excuses/excuse.ts';
 import type { PassContext } from '../pass.ts';
-import { isEffectWarning } from '../../../../../shared/incident/faults.ts';
 import { isAboutWaitingNode } from '../../../forming/mistakes.ts';
 import { listWriteRequirements } from '../../../../../shared/verdict/can-write.ts';
 import { listObstacles } from '../../../../../shared/verdict/write-requirements.ts';
@@ -34,15 +34,20 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
   const isNotWorkingYet =
     waitingNodes.length > 0 && !hasWorked && listObstacles(listWriteRequirements(plainView), []).length > 0;
   const members = forming.nodes.filter((one) => one.state === 'member').map(({ node }) => node);
+  const isJoinUnderWay = state.progress.busyNodes.length > 0 || state.startingNodes.length > 0;
   const isUnfinished = (warning: Warning) =>
+    // A new voter counts towards the quorum before it can vote.
+    (warning.code === 'lab/at-risk' && isJoinUnderWay) ||
+    (warning.code === 'member/pending' && state.progress.busyNodes.includes(warning.node ?? '')) ||
     isAboutWaitingNode(warning, isNotWorkingYet ? [...waitingNodes, ...members] : waitingNodes) ||
-    (isNotWorkingYet && warning.node === undefined && warning.code !== 'database/split' && isEffectWarning(warning));
+    (isNotWorkingYet && warning.node === undefined && hasTrait(warning, 'effect'));
   // Its address only looks like that of a node whose container is gone.
   const isAboutStrayEntry = ({ code, node }: Warning) =>
     state.strayEntry !== null &&
     forming.mistake !== undefined &&
     (code === 'member/unknown' || node === state.strayEntry.server.node);
-  const left = plainView.warnings.filter((warning) => !isUnfinished(warning) && !isAboutStrayEntry(warning));
+  const explains = (warning: Warning) => isUnfinished(warning) || isAboutStrayEntry(warning);
+  const left = applyExcuse(plainView, { isSetUp: true, explains }).warnings;
   // A member's files and logs are only compared with their state before the cluster, until it is complete.
   const isSuspect = ({ node }: NodeEvidence) =>
     !members.includes(node) ||
@@ -62,8 +67,8 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
     ...adviseWayOut(view.name, forming),
     ...(quote && { quote }),
   };
-  const follows = (warning: Warning) =>
-    listSubjects(warning).includes(node) && !/^(?:link|node\/away)/.test(warning.code);
+  // No mistake fills a disk, so that warning keeps its own advice.
+  const follows = (warning: Warning) => listSubjects(warning).includes(node) && !hasTrait(warning, 'root', 'disk');
   // Two primaries that never shared their data are no split brain, and the advice for one does not hold.
   const warnings = view.warnings
     .filter(({ code }) => !isSecondCluster || code !== 'database/split')
@@ -73,8 +78,9 @@ export function withForming(plainView: LabView, { observers }: Pick<PassContext,
 
 function adviseWayOut(
   lab: string,
-  { next: { kind, title, node, command } }: Forming,
+  { next: { kind, title, node, command }, isUncertain }: Forming,
 ): Pick<Warning, 'fix' | 'remedies'> {
+  if (isUncertain === true) return {};
   if (kind === 'repair') return advise(lab, title, { do: 'type', node, command });
   if (kind === 'reset') return { fix: `Save what you need from it, then reset it: \`${command}\`` };
   return advise(lab, 'Go on with the next step, or run all that remain', { do: 'finish', form: true });

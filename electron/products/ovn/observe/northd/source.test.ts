@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { usualTiming } from '../../../../../test/fakes/engines/fake-sockets.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { NorthdSource } from './source.ts';
 
@@ -13,7 +14,7 @@ const files: Readonly<Record<string, string>> = {
 
 test('knows the run script of a northd that is connected, since that can be to a wrong port', async () => {
   const sockets = {
-    timeoutFactor: 1,
+    ...usualTiming,
     stream: (path: string) => Readable.from([Buffer.from(files[path.replace(/^file:/, '')] ?? '')]),
     open: () => {
       let respond: (text: string) => void = () => {};

@@ -149,9 +149,9 @@ export class DatabaseServer {
     return this.#connection.lastDataAt;
   }
 
-  /** The monitors of the current session, or null until the session's first requests have succeeded. */
+  /** The monitors of the current session. Null until its first requests have succeeded, and while it is cut off. */
   get monitors(): OvsdbMonitors | null {
-    return this.#monitors;
+    return this.options.sockets.isCutOff ? null : this.#monitors;
   }
 
   setPollInterval(intervalMs: number): void {
@@ -190,7 +190,7 @@ export class DatabaseServer {
     if (this.#isClosed || this.#pollInFlight !== null) return;
     this.#stopTimer();
     const delayMs = Math.max(10, this.#polledAt + Math.min(maxIntervalMs, this.#pollIntervalMs) - this.options.now());
-    this.#stopTimer = nodeTimers.after(delayMs, () => void this.poll());
+    this.#stopTimer = this.options.sockets.pace.after(delayMs, () => this.poll());
   }
 
   close(): void {
