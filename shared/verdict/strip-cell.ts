@@ -136,8 +136,7 @@ export function describeDatabaseStatus(database: DatabaseView, labDatabases: rea
  */
 export function describeQuorum(quorum: Quorum): string {
   const { state, voters, answering, needed, canLose, asking, silent = [] } = quorum;
-  if (silent.length > 0 && state !== 'lost' && voters > 0)
-    return `${silent.length} of ${voters} not seen · ${answering} voting`;
+  if (silent.length > 0 && state !== 'lost' && voters > 0) return `${silent.length} of ${voters} not seen`;
   if (state === 'unknown' && asking) return 'unknown · checking';
   if (state === 'unknown') return `unknown · ${answering === 0 ? 'no response' : 'still checking'}`;
   if (state === 'lost') return `${answering} of ${voters} voting · needs ${needed - answering} more`;

@@ -47,7 +47,7 @@ describe.each(Object.entries(ways))('nodes that are silent %s', (_way, toSilent)
   it('have a leader if the others name it', () => {
     expect(getTally(silent(raft, 1))).toMatchObject({ state: 'quorum', leader: 'node-1', term: 3, answering: 2 });
     expect(judge(silent(raft, 2, 3)).databaseCells).toMatchObject([
-      { statusText: '2 of 3 not seen · 1 voting', leaderText: 'node-1 leads · term 3', quorum: { state: 'unknown' } },
+      { statusText: '2 of 3 not seen', leaderText: 'node-1 leads · term 3', quorum: { state: 'unknown' } },
     ]);
   });
 

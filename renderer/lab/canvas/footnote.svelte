@@ -1,12 +1,12 @@
 <script lang="ts">
   import { capitaliseFirstLetter } from '../../lib/format.ts';
+  import { formatTunnelCounts } from '../words/tunnels.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import ClientNode from './client/client-node.svelte';
   import { hasLogicalNetwork } from './logical/logical.ts';
   import LogicalSummary from './logical/summary.svelte';
   import { listBusNetworks } from './wires.ts';
-  import { canvasWords } from './words.ts';
 
   // The lab's networks and tunnels in words, beside the controls of the canvas. Their layers draw them.
   const lab = getLab();
@@ -18,10 +18,7 @@
   const tunnels = $derived(lab.view?.tunnels ?? []);
   const tunnelSummary = $derived.by(() => {
     const [first] = tunnels;
-    const upCount = tunnels.filter(({ state }) => state === 'up').length;
-    return first === undefined
-      ? []
-      : [canvasWords.tunnels.summary(capitaliseFirstLetter(first.type), upCount, tunnels.length)];
+    return first === undefined ? [] : [`${capitaliseFirstLetter(first.type)}: ${formatTunnelCounts(tunnels)}`];
   });
   const networks = $derived(listBusNetworks(lab.view?.networks ?? []).map(({ title, subnet }) => `${title} ${subnet}`));
   const showsLogicalNetwork = $derived(

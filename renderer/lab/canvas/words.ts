@@ -59,8 +59,6 @@ export const canvasWords = {
     allNodes: 'All nodes',
   },
   tunnels: {
-    summary: (type: string, upCount: number, total: number) =>
-      `${type}: ${upCount.toLocaleString('en')} of ${formatCountWithNoun(total, 'tunnel')} up`,
     states: { half: 'one end', down: 'down', unknown: 'unknown' },
   },
 } as const;

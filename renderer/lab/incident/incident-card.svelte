@@ -62,7 +62,7 @@
     <div class="upper">
       <ScrollPart label={incident.title}>
         <div class="story">
-          {#if notice !== null}<WarningText warning={notice} {commandsWithButton} />{/if}
+          {#if notice !== null}<div class="warnings"><WarningText warning={notice} {commandsWithButton} /></div>{/if}
           {#if faults.length === 0}{@render list(notes)}
           {:else}
             <Timeline {rows} {commandsWithButton} />

@@ -42,7 +42,7 @@
 
 <Section
   title={words.tunnels}
-  note={labWords.node.service.tunnels(tunnels.length - tunnelsNotUp.length, tunnels.length)}
+  note={labWords.node.service.tunnels(tunnels)}
   startsCollapsed={tunnelsNotUp.length === 0}
 >
   <Rows {rows} onSelect={(key) => lab.selectLink(key)} />

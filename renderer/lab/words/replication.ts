@@ -31,6 +31,7 @@ export const replicationWords = {
       none: 'has no copy',
       cut: 'cut off',
       silent: 'no response',
+      notSeen: 'not seen',
       joining: 'still joining',
       notFollowing: 'not following',
     },

@@ -8,6 +8,7 @@ import {
   formatCountWithNoun,
   formatRoughDuration,
 } from '../../lib/format.ts';
+import { formatTunnelCounts } from './tunnels.ts';
 
 /** The texts of the lab screen's side panel for a lab, a node, a database or a link, and of the lab's menu. */
 export const sideWords = {
@@ -121,7 +122,7 @@ export const sideWords = {
     service: {
       chassis: (type: string, address: string, ports: number) =>
         `${type} ${address}, ${formatCountWithNoun(ports, 'port')} bound`,
-      tunnels: (up: number, all: number) => `${String(up)} of ${String(all)} tunnels up`,
+      tunnels: formatTunnelCounts,
       running: 'running',
       enabled: 'enabled',
       notRunning: 'not running',

@@ -16,8 +16,7 @@ export function describeLogicalService(service: string, view: LabView, node: str
   }
   if (service === 'switch') {
     const tunnels = view.tunnels.filter((tunnel) => tunnel.from === node || tunnel.to === node);
-    const upCount = tunnels.filter(({ state }) => state === 'up').length;
-    return words.tunnels(upCount, tunnels.length);
+    return words.tunnels(tunnels);
   }
   if (service !== 'central') return null;
   // The central service runs OVN's databases. The database `cluster` belongs to MicroOVN itself, and is left out.

@@ -100,7 +100,7 @@ function describeFollower(
   if (kind === 'gone' || kind === 'stopped' || kind === 'frozen' || kind === 'none') return ['down', reasons[kind]];
   if (replica.cut === true || leader.cut === true || isCutFrom(replica, leader.node)) return ['down', reasons.cut];
   if (impaired !== undefined) return ['down', words.impairmentByCause[impaired.cause]];
-  if (!replica.answers) return ['unknown', reasons.silent];
+  if (!replica.answers) return ['unknown', replica.silentSince === undefined ? reasons.silent : reasons.notSeen];
   if (kind === 'joining') return ['unknown', reasons.joining];
   const { members, voting } = getTally(database);
   const followsAnother = replica.leader !== null && replica.leader !== leader.node;
