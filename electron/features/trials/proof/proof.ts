@@ -167,7 +167,7 @@ class ProofRun implements TrialConductor {
     }
   }
 
-  /** Kills one node under load, and starts it again. @throws LabError, also if the node stays stopped */
+  /** Kills one node while a client writes, and starts it again. @throws LabError, also if the node stays stopped */
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
     const { deps } = stage;
     this.#updateView({ current: node });
