@@ -13,19 +13,18 @@ const headlineByCode: Readonly<Record<WarningCode, Pick<Verdict, 'text' | 'mark'
   'lab/starting': { text: 'Starting…', mark: 'run' },
 };
 
-/** The notice about silent nodes. Their headline is calculated, and the notice is only informational beside a fault. */
-const silenceCode = 'computer/overloaded';
+/** Whether a warning is the notice about silent nodes. Their headline is calculated, so it has none of its own. */
+export const isSilenceNotice = ({ code }: Pick<Warning, 'code'>): boolean => code === 'computer/overloaded';
 
 type WarnedLab = Pick<VerdictInput, 'warnings'>;
 
 /** Returns the warning about the interruption that keeps the cluster's state from being known now, or null. */
 export const findInterruption = ({ warnings = [] }: WarnedLab): Warning | null =>
-  warnings.find(({ code, informational }) => code in headlineByCode || (code === silenceCode && !informational)) ??
-  null;
+  warnings.find((one) => one.code in headlineByCode || (isSilenceNotice(one) && !one.informational)) ?? null;
 
 /** Whether a warning is about an interruption, or about a sleep from which the lab has already recovered. */
 export const isAboutInterruption = ({ code }: Warning): boolean =>
-  code in headlineByCode || code === silenceCode || code === 'computer/slept';
+  code in headlineByCode || isSilenceNotice({ code }) || code === 'computer/slept';
 
 /** Splits the message about an interruption into its first sentence, without a full stop, and the other sentences. */
 export function splitInterruptionMessage({ message }: Warning): { readonly title: string; readonly body: string } {

@@ -1,6 +1,7 @@
 import { omitKeys } from '../omit-keys.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { describeFirstFault } from './health.ts';
+import { isSilenceNotice } from './interruption.ts';
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
 import type { Verdict, VerdictInput } from './verdict-types.ts';
 
@@ -10,8 +11,7 @@ const describeSilentNodes = (nodes: readonly string[]): string =>
 
 /** Describes the first fault of a lab that its silent nodes do not explain, or returns null. */
 export const describeObservedFault = (lab: VerdictInput): string | null =>
-  describeUnavailableNodes(lab.nodes)[0]?.sentence ??
-  describeFirstFault(lab, ({ code }) => code !== 'computer/overloaded');
+  describeUnavailableNodes(lab.nodes)[0]?.sentence ?? describeFirstFault(lab, (warning) => !isSilenceNotice(warning));
 
 /**
  * Returns what the databases' verdicts for the best and the worst case of the silent nodes have in common. What the lab

@@ -10,7 +10,7 @@ import { listObstacles } from './write-requirements.ts';
 import { getTally } from './quorum.ts';
 import { buildStripCell, hasNoReplicas, type SeverityColour, type StripCell } from './strip-cell.ts';
 import { buildOutageHeadline } from './outage-headline.ts';
-import { findInterruptionHeadline } from './interruption.ts';
+import { findInterruptionHeadline, isSilenceNotice } from './interruption.ts';
 import { chooseHeadline } from './ranking.ts';
 import { intersectCases } from './unobserved-headline.ts';
 import { assumeCase, listSilentNodes } from './unobserved.ts';
@@ -40,7 +40,7 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   const silentNodes = listSilentNodes(lab);
   if (silentNodes.length === 0) return chooseHeadline(lab, judgeDatabases(lab, now));
   // In neither case is a node silent, so the notice about that is left out.
-  const warnings = lab.warnings?.filter(({ code }) => code !== 'computer/overloaded') ?? [];
+  const warnings = lab.warnings?.filter((warning) => !isSilenceNotice(warning)) ?? [];
   const judge = (outcome: 'best' | 'worst') => judgeDatabases(assumeCase({ ...lab, warnings }, outcome), now);
   const common = intersectCases(lab, silentNodes, { best: judge('best'), worst: judge('worst') });
   return chooseHeadline(lab, { ...common, databaseCells: buildCells(lab, now) });
